@@ -13,9 +13,10 @@ import { EXIT_CODES } from "./measure/verdict.ts";
 import { createControllers } from "./objects/app.ts";
 import { summary } from "./report/text.ts";
 import { writeReport } from "./reports/files.ts";
-import { type Control, connectControl } from "./run/control.ts";
+import { type Control, connectControl, type RestorePolicy } from "./run/control.ts";
 import { lastLog } from "./run/last-log.ts";
 import { lastView } from "./run/last-view.ts";
+import { type UndoConfig, UndoSnapshots } from "./run/undo-snapshots.ts";
 import { runFile } from "./run-file.ts";
 import type { RequestDeps } from "./watch/attempt.ts";
 import { createHttpConnection } from "./watch/http-connection.ts";
@@ -34,6 +35,7 @@ export interface ChaosConfig extends ClusterAccess {
   reports: string;
   /** Directory in which running experiments are listed. Its `last.log` has the output of the latest one, for the dashboard. */
   running: string;
+  undo: UndoConfig;
   /** Overrides the experiment files. */
   runs: number | undefined;
   seed: number | undefined;
@@ -61,11 +63,16 @@ export function connectApi(clock: Clock, kubeconfig: string): ApiClient {
 }
 
 /** Connects to a cluster. The client neither retries nor fails over, so that every failure is counted. */
-export function connectCluster(clock: Clock, { controlSocket, kubeconfig }: ClusterAccess, env: Record<string, string>): ClusterConnection {
+export function connectCluster(
+  clock: Clock,
+  { controlSocket, kubeconfig }: ClusterAccess,
+  env: Record<string, string>,
+  restores?: RestorePolicy,
+): ClusterConnection {
   const config = loadKubeconfig(kubeconfig, readFile);
   const connect = () => connectApi(clock, kubeconfig);
   const api = connect();
-  const control = connectControl(controlSocket, clock);
+  const control = connectControl(controlSocket, clock, restores);
   const logs = createNodeHttp(config.server, config.tls);
   const { serviceUrls, openTunnel } = control;
   const textOf = async (body: AsyncIterable<Uint8Array>) => {
@@ -122,7 +129,8 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
   const { clock } = deps;
   const print = lastLog(config.running, deps.print);
   const showInDashboard = lastView(config.running, deps.log);
-  const cluster = connectCluster(clock, config, { ...config.env, KUBECONFIG: config.kubeconfig });
+  const undo = new UndoSnapshots(config.undo, print);
+  const cluster = connectCluster(clock, config, { ...config.env, KUBECONFIG: config.kubeconfig }, undo);
   const run = async (signal: AbortSignal) => {
     // Parse all files first, so that an error in the last one doesn't surface after half an hour.
     const files = config.files.flatMap(filesIn);
@@ -154,6 +162,7 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
       }
     }
     if (verdicts.length > 1) print(`\nAll experiments:\n${verdicts.join("")}`);
+    undo.printSummary();
     cluster.close();
     return code;
   };

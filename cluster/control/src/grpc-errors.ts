@@ -1,6 +1,6 @@
 import { SpecError } from "@flotilla/cluster-spec";
 import { Code, type ResponseStream, RpcError } from "@flotilla/rpc";
-import { HealedFaultError, NoSuchFaultError } from "./errors.ts";
+import { HealedFaultError, IrreversibleRestoreError, NoSuchFaultError } from "./errors.ts";
 
 /** Maps an error to a gRPC status: INVALID_ARGUMENT if no cluster could serve the request, FAILED_PRECONDITION if this one can't. */
 export function toGrpc(error: unknown): RpcError {
@@ -9,7 +9,7 @@ export function toGrpc(error: unknown): RpcError {
 
 function codeOf(error: unknown): Code {
   if (error instanceof SpecError) return Code.INVALID_ARGUMENT;
-  if (error instanceof HealedFaultError) return Code.ABORTED;
+  if (error instanceof HealedFaultError || error instanceof IrreversibleRestoreError) return Code.ABORTED;
   return error instanceof NoSuchFaultError ? Code.NOT_FOUND : Code.FAILED_PRECONDITION;
 }
 

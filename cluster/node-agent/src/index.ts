@@ -10,3 +10,4 @@ export type { AgentDeps } from "./node/node.ts";
 export { ContainerLink } from "./sandbox/container-link.ts";
 export { ProcessNamespaces } from "./sandbox/process-namespaces.ts";
 export type { Link } from "./sandbox/sandbox.ts";
+export { NodeFiles, replaceWithStaged } from "./snapshots/files.ts";

@@ -7,10 +7,9 @@ import type { DrillEnvironment } from "./drill/environment.ts";
 import { type ProofOptions, prove, type TrialResult, trialText } from "./drill/proof.ts";
 import { DrillError, problemOf } from "./errors.ts";
 import { HostDrillEnvironment } from "./host/environment.ts";
+import { MESSAGES } from "./messages.ts";
 import { DrillServer } from "./server.ts";
 import { printError, runDrillCommand, type Terminal } from "./terminal/run-command.ts";
-
-const DEFAULT_CLUSTER = "flotilla";
 
 export type RunnerCommand = DrillCommand | { action: "follow" } | ({ action: "test" } & ProofOptions);
 
@@ -23,8 +22,7 @@ export interface DrillRunnerDeps extends BaseDeps, Pick<Terminal, "print" | "pri
 export async function createDrillRunner(deps: DrillRunnerDeps, config: HostConfig, command: RunnerCommand): Promise<Component> {
   const { print, printErr, input, exit } = deps;
   const env = new HostDrillEnvironment(deps, config);
-  const program = config.cluster === DEFAULT_CLUSTER ? config.program : `${config.program} --name ${config.cluster}`;
-  const terminal: Terminal = { print, printErr, program, json: config.json, colors: config.terminal };
+  const terminal: Terminal = { print, printErr, program: env.program, json: config.json, colors: config.terminal };
   const run = async (): Promise<number> => {
     if (command.action === "follow") return follow(env, input, terminal);
     return command.action === "test" ? test(env, command, terminal) : runDrillCommand(env, command, terminal);
@@ -69,12 +67,13 @@ async function follow(env: DrillEnvironment, input: Readable, { print }: Termina
   }
 }
 
-async function test(env: DrillEnvironment, options: ProofOptions, { json, print }: Terminal): Promise<number> {
+async function test(env: DrillEnvironment, options: ProofOptions, { json, print, printErr }: Terminal): Promise<number> {
   const results: TrialResult[] = [];
-  const skipped = await prove(env, options, (result) => {
+  const report = (result: TrialResult) => {
     results.push(result);
     if (!json) print(`${trialText(result)}\n`);
-  });
+  };
+  const skipped = await prove(env, options, report, (localize) => printErr(`${localize(MESSAGES[env.lab.language])}\n`));
   if (json) print(`${JSON.stringify({ results, skipped }, null, 2)}\n`);
   else if (skipped.length > 0) print(`Skipped, because they need a larger cluster: ${skipped.join(", ")}\n`);
   return results.length > 0 && results.every(({ problem }) => problem === undefined) ? 0 : 1;

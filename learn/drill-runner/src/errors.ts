@@ -1,4 +1,5 @@
 import type { DrillUpdate } from "@flotilla/drills";
+import type { Consent } from "@flotilla/drills/view.ts";
 import { LabError } from "@flotilla/lab-runner/core";
 import type { Language } from "@flotilla/labs";
 import { MESSAGES, type Messages } from "./messages.ts";
@@ -18,12 +19,18 @@ export class DrillError extends Error {
   }
 }
 
-/** The command may harm the user's own objects, or abandon their drill. It goes ahead with `force`. */
+/** The command may harm the user's own objects. It goes ahead with the consent that it `needs`. */
 export class ConsentError extends DrillError {
   override name = "ConsentError";
+  readonly needs: Consent;
+
+  constructor(needs: Consent, localize: (messages: Messages) => string, options?: ErrorOptions) {
+    super(localize, options);
+    this.needs = needs;
+  }
 }
 
 export const problemOf = (error: unknown, language: Language): DrillUpdate => ({
   problem: DrillError.messageOf(error, language),
-  ...(error instanceof ConsentError && { canForce: true }),
+  ...(error instanceof ConsentError && { needs: error.needs }),
 });

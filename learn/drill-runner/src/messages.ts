@@ -58,6 +58,14 @@ const EN = {
   stoppedWithChanges: (changes: string) => `The drill has ended. This differs from before it: ${changes}`,
   nothingToStop: "No drill is running.",
   topicsHead: ["TOPIC", "CAUSES", "ON THIS CLUSTER", "SOLVED", "TITLE"],
+  leftNamespace: (namespace: string) => `kubectl no longer uses the drill's namespace. To try a repair, add \`-n ${namespace}\`.`,
+
+  // Notices. All are plain text.
+  noSnapshot: (reason: string) => `No snapshot was saved (${reason}). Scripts will revert the drill, but not your own changes.`,
+  restoring: "The scripts could not repair the cluster, so it needs the snapshot from before the drill.",
+  undoSaved: (command: string) => `Saved what the restore replaces. Bring it back with: ${command}`,
+  notRestored: (command: string) =>
+    `The cluster is healthy, so changes outside the drill's namespace stay. To discard everything since the drill began: ${command}`,
 
   // Errors. All are plain text, and end with what to do.
   noDrill: "no drill is running; start one with: flotilla drill",
@@ -82,16 +90,15 @@ const EN = {
   needsRealCluster:
     "this drill needs real nodes; install Flotilla, run `flotilla up`, and start it there with the same seed, level and topic",
   needsDisks: "this drill needs nodes with disks of their own, which need root and don't exist under Docker Compose; use another seed",
+  needsSnapshot: "only a snapshot can revert this drill, and this cluster can't be saved; use another seed or another cluster",
   labRunning: "a lab is running in this cluster; end it with: flotilla lab stop",
   unhealthy: (problem: string) => `a drill needs a healthy cluster (${problem}); see: flotilla status`,
   apiUnavailable: (reason: string) => `the API server doesn't respond (${reason}); try again, or see: flotilla status`,
   namespaceTaken: (name: string) => `this drill needs the namespace ${name}, which already exists; use another seed or another cluster`,
   clusterInUse: (example: string) =>
     `this cluster has objects of your own (${example}), which a drill may disrupt. Accept that with --force, or create a cluster for drills with: flotilla up --name drills`,
-  restoreDiscards: (example: string) =>
-    `only the snapshot from before the drill can repair this cluster, and restoring it discards all changes since then, also to your own objects (${example}); to accept that, repeat the command with --force`,
-  restoreMayDiscard:
-    "the API is down, and only the snapshot from before the drill can repair this cluster; restoring it discards any objects that you have created since then; to accept that, repeat the command with --force",
+  restoreDiscards: (reason: string) =>
+    `the snapshot was not restored, because the cluster can't be saved first (${reason}). Repair that, or lose all changes to objects, volumes and nodes since the drill began: repeat the command with --discard`,
 };
 
 export type Messages = typeof EN;
@@ -146,6 +153,13 @@ const ES: Messages = {
   stoppedWithChanges: (changes) => `El simulacro ha terminado. Esto no está como antes: ${changes}`,
   nothingToStop: "No hay ningún simulacro en curso.",
   topicsHead: ["TEMA", "CAUSAS", "EN ESTE CLÚSTER", "RESUELTAS", "TÍTULO"],
+  leftNamespace: (namespace) => `kubectl ya no usa el namespace del simulacro. Para probar una reparación, añade \`-n ${namespace}\`.`,
+
+  noSnapshot: (reason) => `No se ha guardado ningún snapshot (${reason}). Los scripts revertirán el simulacro, pero no tus cambios.`,
+  restoring: "Los scripts no han podido reparar el clúster, así que hace falta el snapshot anterior al simulacro.",
+  undoSaved: (command) => `Se ha guardado lo que la restauración reemplaza. Recupéralo con: ${command}`,
+  notRestored: (command) =>
+    `El clúster está sano, así que se conservan los cambios fuera del namespace del simulacro. Para descartar todo desde que empezó: ${command}`,
 
   noDrill: "no hay ningún simulacro en curso; empieza uno con: flotilla drill",
   alreadyOpen: "hay un simulacro o un examen en curso; míralo con `flotilla drill status`, o termínalo con: flotilla drill stop",
@@ -169,16 +183,15 @@ const ES: Messages = {
   needsRealCluster:
     "este simulacro necesita nodos reales; instala Flotilla, ejecuta `flotilla up` y empiézalo allí con la misma semilla, nivel y tema",
   needsDisks: "este simulacro necesita nodos con disco propio, que requieren root y no existen con Docker Compose; usa otra semilla",
+  needsSnapshot: "solo un snapshot puede revertir este simulacro, y este clúster no se puede guardar; usa otra semilla u otro clúster",
   labRunning: "hay una práctica en curso en este clúster; termínala con: flotilla lab stop",
   unhealthy: (problem) => `un simulacro necesita un clúster sano (${problem}); mira: flotilla status`,
   apiUnavailable: (reason) => `el servidor de la API no responde (${reason}); inténtalo de nuevo, o mira: flotilla status`,
   namespaceTaken: (name) => `este simulacro necesita el namespace ${name}, que ya existe; usa otra semilla u otro clúster`,
   clusterInUse: (example) =>
     `este clúster tiene objetos tuyos (${example}), a los que un simulacro puede afectar. Acéptalo con --force, o crea un clúster para simulacros con: flotilla up --name drills`,
-  restoreDiscards: (example) =>
-    `solo el snapshot anterior al simulacro puede reparar este clúster, y restaurarlo descarta todos los cambios posteriores, también en tus objetos (${example}); para aceptarlo, repite el comando con --force`,
-  restoreMayDiscard:
-    "la API no responde, y solo el snapshot anterior al simulacro puede reparar este clúster; restaurarlo descarta los objetos que hayas creado desde entonces; para aceptarlo, repite el comando con --force",
+  restoreDiscards: (reason) =>
+    `no se ha restaurado el snapshot, porque antes no se puede guardar el clúster (${reason}). Repáralo, o pierde todos los cambios en objetos, volúmenes y nodos desde que empezó el simulacro: repite el comando con --discard`,
 };
 
 export const MESSAGES: Record<Language, Messages> = { en: EN, es: ES };

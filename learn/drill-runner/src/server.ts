@@ -24,7 +24,7 @@ export class DrillServer {
 
   constructor(env: DrillEnvironment, notify: (update: DrillUpdate) => void) {
     this.env = env;
-    this.session = new DrillSession(env);
+    this.session = new DrillSession(env, (notice) => notify({ notice }));
     this.notify = notify;
   }
 

@@ -67,7 +67,8 @@ function readCause(path: string, text: string, known: Omit<Catalog, "library">):
     if (known.causes.some((other) => other[language].title === title)) errors.duplicate(`spec.${language}.title`, title);
   }
   if (cause.en.hints.length !== cause.es.hints.length) errors.invalidOmitValue("spec.es.hints", "must have as many items as spec.en.hints");
-  if (cause.layer !== "workload" && !cause.needs.realNodes && cause.cleanUp === "")
+  const needs = { ...cause.needs, snapshots: cause.layer !== "workload" && cause.cleanUp === "" };
+  if (needs.snapshots && !needs.realNodes)
     errors.invalidOmitValue("spec.cleanUp", "is required outside the layer workload, because the playground has no snapshots");
   const [, topic = ""] = CAUSE_PATH.exec(path) ?? [];
   if (!isTopic(topic)) {
@@ -75,7 +76,7 @@ function readCause(path: string, text: string, known: Omit<Catalog, "library">):
     throw new ConfigFileError(`drills/${path}`, errors);
   }
   throwIfAny(path, errors);
-  return { ...cause, topic };
+  return { ...cause, needs, topic };
 }
 
 function readFixture<T extends Fixture>(path: string, text: string, schema: JsonSchema): T {

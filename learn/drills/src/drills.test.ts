@@ -266,13 +266,13 @@ describe("inventories", () => {
     assert.deepEqual(changedSince(of({ serviceaccounts, pods }), of({})), ["serviceaccounts/namespace-controller -n kube-system"]);
   });
 
-  test("a user's objects are those outside the system's and the drill's namespaces", () => {
+  test("a user's objects are those outside the system's namespaces", () => {
     const configmaps = [
       object("kube-root-ca.crt", "default"),
       object("dns", "kube-system"),
-      object("env", "shop"),
+      object("env", "kube-prometheus"),
       object("mine", "default"),
     ];
-    assert.deepEqual(userObjectsOf(of({ configmaps }), "shop"), ["configmaps/mine -n default"]);
+    assert.deepEqual(userObjectsOf(of({ configmaps })), ["configmaps/env -n kube-prometheus", "configmaps/mine -n default"]);
   });
 });

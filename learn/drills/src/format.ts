@@ -35,6 +35,8 @@ export interface Needs {
   realNodes: boolean;
   /** Whether each node has a disk of its own, which can fill up without filling the host's. */
   nodeDisks: boolean;
+  /** Whether the cluster can have snapshots. A cause needs them if no script reverts it. */
+  snapshots?: boolean;
 }
 
 /** What the application, symptoms and causes have in common. */

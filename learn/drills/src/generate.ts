@@ -73,13 +73,15 @@ export const needsOf = (causes: readonly Cause[]): Needs => ({
   workers: Math.max(...causes.map(({ needs }) => needs.workers)),
   realNodes: causes.some(({ needs }) => needs.realNodes),
   nodeDisks: causes.some(({ needs }) => needs.nodeDisks),
+  snapshots: causes.some(({ needs }) => needs.snapshots),
 });
 
 export const fits = (needs: Needs, cluster: Needs): boolean =>
   needs.controlPlanes <= cluster.controlPlanes &&
   needs.workers <= cluster.workers &&
   (cluster.realNodes || !needs.realNodes) &&
-  (cluster.nodeDisks || !needs.nodeDisks);
+  (cluster.nodeDisks || !needs.nodeDisks) &&
+  (cluster.snapshots || !needs.snapshots);
 
 /**
  * Searches for a drill whose causes are all acceptable. Returns undefined if it finds none.

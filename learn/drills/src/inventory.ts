@@ -57,7 +57,8 @@ export interface Inventory {
 
 /** Built-in roles that allow far more than any repair needs, although they have no wildcard. */
 const SWEEPING_ROLES = ["admin", "edit"];
-/** What every cluster has outside the namespaces kube-*. */
+const SYSTEM_NAMESPACES = ["kube-system", "kube-public", "kube-node-lease"];
+/** What every cluster has outside those. */
 const BUILT_IN = /^(configmaps\/kube-root-ca\.crt -n |serviceaccounts\/default -n |services\/kubernetes -n default$)/;
 /** The controller manager creates a controller's ServiceAccount when it first needs it. */
 const CREATED_ON_DEMAND = /^serviceaccounts\/\S+ -n kube-system$/;
@@ -112,11 +113,11 @@ function administratorsOf({ metadata, roleRef, subjects = [] }: ClusterRoleBindi
   return subjects.map(({ kind, name }) => `${kind} ${name}: ${roleRef.kind} ${roleRef.name}`);
 }
 
-/** Returns the objects that the cluster's user has created, apart from those in a drill's namespace. */
-export function userObjectsOf({ objects }: Inventory, drillNamespace?: string): string[] {
+/** Returns objects that the cluster's user has created. It misses some, so it must never decide what may be discarded. */
+export function userObjectsOf({ objects }: Inventory): string[] {
   return Object.keys(objects).filter((key) => {
     const namespace = namespaceIn(key);
-    return namespace !== undefined && namespace !== drillNamespace && !namespace.startsWith("kube-") && !BUILT_IN.test(key);
+    return namespace !== undefined && !SYSTEM_NAMESPACES.includes(namespace) && !BUILT_IN.test(key);
   });
 }
 

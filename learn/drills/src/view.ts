@@ -3,14 +3,21 @@
 import type { Level, Stage } from "./format.ts";
 import type { Outcome } from "./journal.ts";
 
+/**
+ * - "force": starts a drill although it may disrupt the user's own objects
+ * - "discard": if a snapshot is restored, doesn't first save what it replaces
+ */
+export type Consent = "force" | "discard";
+
 export type DrillCommand =
-  /** @param causes replaces the random causes @param force consents to losing the drill in progress and the user's own objects */
-  | { action: "start"; level?: Level; topic?: string; seed?: number; causes?: string[]; exam?: boolean; force?: boolean }
+  /** @param causes replaces the random causes */
+  | { action: "start"; level?: Level; topic?: string; seed?: number; causes?: string[]; exam?: boolean; force?: boolean; discard?: boolean }
   | { action: "status" | "hint" | "check" | "give-up" | "topics" }
   /** @param choices positions in the view's `choices`, starting at 1 */
   | { action: "answer"; choices: number[] }
   /** `next` starts the exam's next drill, or another one with the same level and topic. */
-  | { action: "next" | "reset" | "stop"; force?: boolean }
+  | { action: "next"; force?: boolean; discard?: boolean }
+  | { action: "reset" | "stop"; discard?: boolean }
   | { action: "results" }
   | { action: "student"; name: string };
 
@@ -18,8 +25,10 @@ export type DrillUpdate =
   | { drills: Drills }
   /** The results file that the learner submits. */
   | { results: { name: string; text: string } }
-  /** @param canForce whether the command would go ahead with `force` */
-  | { problem: string; canForce?: true };
+  /** Plain text about what a command does to the cluster, such as how to undo a restore. */
+  | { notice: string }
+  /** @param needs the field with which the command would go ahead */
+  | { problem: string; needs?: Consent };
 
 /** A cluster's drills, and the one in progress. */
 export interface Drills {

@@ -35,7 +35,7 @@ describe("drills in a real cluster", { skip }, () => {
     assert.equal((await drill("check")).code, 1);
     await cluster.kubectl("label", "node", "worker1", "left=behind");
     await succeeds("reset");
-    assert.equal(await cluster.kubectl("get", "nodes", "-l", "left", "-o", "name"), "");
+    assert.equal(await cluster.kubectl("get", "nodes", "-l", "left", "-o", "name"), "node/worker1\n");
 
     const finished = await view("give-up");
     assert.ok(finished.state === "finished");
@@ -49,18 +49,19 @@ describe("drills in a real cluster", { skip }, () => {
     assert.match(await cluster.flotilla(["lab", "verify", file, "--language", "en"]), /service-selector .* gave up +0 /);
   });
 
-  test("stop restores the snapshot if the learner has changed what no script reverts", async () => {
-    await cluster.kubectl("label", "node", "worker1", "left=behind");
-    assert.deepEqual(JSON.parse(await succeeds("stop", "-o", "json")), { stopped: true, restored: true, changes: [] });
+  test("stop leaves a healthy cluster alone, and keeps the snapshot that reverts the learner's changes", async () => {
+    const { stdout, stderr } = await drill("stop", "-o", "json");
+    assert.deepEqual(JSON.parse(stdout), { stopped: true, restored: false, changes: ["nodes/worker1"] });
+    await cluster.flotilla(["snapshot", "restore", /snapshot restore (\S+)/.exec(stderr)?.[1] ?? "", "--timeout", "600"]);
     assert.equal(await cluster.kubectl("get", "nodes", "-l", "left", "-o", "name"), "");
   });
 
   // The other causes are proven in virtual time. Here, their solutions show that the playground is true to a real cluster.
   for (const { name, needs } of drillCatalog().causes) {
-    test(name, async () => void (await succeeds("test", name, ...(needs.realNodes ? [] : ["--only", "solution"]))));
+    test(name, async () => void (await succeeds("test", name, "--discard", ...(needs.realNodes ? [] : ["--only", "solution"]))));
   }
 
   test(`${COMBINATIONS} random combinations with a cause on a node or in the control plane`, async () => {
-    await succeeds("test", "nodes", "control-plane", "etcd", "--combinations", String(COMBINATIONS));
+    await succeeds("test", "nodes", "control-plane", "etcd", "--discard", "--combinations", String(COMBINATIONS));
   });
 });

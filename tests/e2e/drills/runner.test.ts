@@ -54,7 +54,9 @@ const envWith = (members: Partial<DrillEnvironment>): DrillEnvironment => Object
 async function drill(command: DrillCommand, { json = true, env = envWith({}) } = {}): Promise<{ code: number; text: string }> {
   let text = "";
   const print = (printed: string) => void (text += printed);
-  const code = await cluster.until(runDrillCommand(env, command, { print, printErr() {}, json, colors: false, program: "flotilla" }));
+  const code = await cluster.until(
+    runDrillCommand(env, command, { print, printErr: json ? () => {} : print, json, colors: false, program: "flotilla" }),
+  );
   return { code, text };
 }
 
@@ -71,11 +73,31 @@ async function learner(script: string): Promise<void> {
   assert.equal(code, 0, errors);
 }
 
+function fakeSnapshots() {
+  const calls: string[] = [];
+  let saves = 0;
+  const snapshots: NonNullable<DrillEnvironment["snapshots"]> = {
+    areSupported: async () => true,
+    async save() {
+      const name = `before-${++saves}`;
+      calls.push(`save ${name}`);
+      return { name };
+    },
+    async restore(name, discard, onSaved) {
+      calls.push(`restore ${name}, discard=${discard}`);
+      if (!discard) onSaved("undo");
+    },
+    remove: async (name) => void calls.push(`remove ${name}`),
+    formatRestoreCommand: (name) => `flotilla snapshot restore ${name}`,
+  };
+  return { calls, snapshots };
+}
+
 const failedChecks = ({ lastCheck = [] }: DrillView) =>
   lastCheck.filter(({ passed }) => !passed).map(({ stage, text }) => `${stage}: ${text}`);
 
 describe("a learner", () => {
-  afterEach(() => drill({ action: "stop", force: true }));
+  afterEach(() => drill({ action: "stop" }));
 
   test("passes only with a repair that lasts and destroys nothing, and the teacher sees the result", async () => {
     assert.deepEqual((await view({ action: "start", causes: ["a", "b"], seed: 1 })).ticket, ["It is down."]);
@@ -131,31 +153,52 @@ describe("a learner", () => {
     assert.match((await drill({ action: "next" })).text, /exam is over/);
   });
 
-  test("never loses their own objects to a snapshot without --force", async () => {
-    let restores = 0;
-    const snapshots = { save: async () => true, restore: async () => void restores++, remove: async () => {} };
-    const env = envWith({ snapshots, catalog: toyCatalog({ layer: "cluster", cleanUp: "false" }) });
+  test("keeps what they create, because a healthy cluster is never restored", async () => {
+    const { calls, snapshots } = fakeSnapshots();
+    const env = envWith({ snapshots });
+    await drill({ action: "start" }, { env });
+    await drill({ action: "give-up" }, { env });
     await learner("kubectl create configmap mine -n default");
-    assert.match((await drill({ action: "start" }, { env })).text, /objects of your own \(configmaps\/mine -n default\)/);
-    assert.equal((await drill({ action: "start", force: true }, { env })).code, 0);
-    assert.match((await drill({ action: "stop" }, { env })).text, /repeat the command with --force/);
-    assert.equal(restores, 0);
-    assert.equal((await drill({ action: "stop", force: true }, { env })).code, 0);
-    assert.equal(restores, 1);
+    assert.match((await drill({ action: "next" }, { env })).text, /objects of your own \(configmaps\/mine -n default\)/);
+    assert.equal((await drill({ action: "next", force: true }, { env })).code, 0);
+    assert.match((await drill({ action: "start", force: true }, { env })).text, /in progress/);
+
     await learner("kubectl delete configmap mine -n default");
+    assert.match((await drill({ action: "stop", discard: true }, { env, json: false })).text, /snapshot restore before-2/);
+    assert.deepEqual(calls, ["save before-1", "save before-2", "remove before-1"]);
   });
 
-  test("isn't reset from a snapshot without --force while the API can't show their objects", async () => {
-    let restores = 0;
-    const snapshots = { save: async () => true, restore: async () => void restores++, remove: async () => {} };
-    const catalog = toyCatalog({ layer: "cluster", cleanUp: "false" });
-    assert.equal((await drill({ action: "start" }, { env: envWith({ snapshots, catalog }) })).code, 0);
-    const api = { list: () => Promise.reject(new Error("connection refused")) };
-    const env = envWith({ snapshots, catalog, lab: Object.create(cluster.env.lab, { api: { value: api } }) });
-    assert.match((await drill({ action: "stop" }, { env })).text, /the API is down.*--force/);
-    assert.equal(restores, 0);
-    assert.equal((await drill({ action: "stop" }, { env: envWith({ snapshots, catalog }) })).code, 0);
-    assert.equal(restores, 1);
+  for (const discard of [false, true]) {
+    test(`gets a broken cluster restored, and ${discard ? "discards its state" : "is told how to undo that"}`, async () => {
+      const { calls, snapshots } = fakeSnapshots();
+      await drill({ action: "start", force: true }, { env: envWith({ snapshots }) });
+      const api = { list: () => Promise.reject(new Error("connection refused")) };
+      const env = envWith({ snapshots, lab: Object.create(cluster.env.lab, { api: { value: api } }) });
+
+      const { text } = await drill({ action: "stop", discard }, { env, json: false });
+      assert.equal(text.includes("Bring it back with: flotilla snapshot restore undo"), !discard);
+      assert.deepEqual(calls, ["save before-1", `restore before-1, discard=${discard}`, "remove before-1"]);
+      await learner("kubectl delete namespace toy");
+    });
+  }
+
+  test("is taken out of the drill's namespace when it is over", async () => {
+    const current = async () => Object.values(await cluster.env.lab.namespaces());
+    const original = await current();
+    await view({ action: "start" });
+    assert.deepEqual(await current(), ["toy"]);
+    await view({ action: "give-up" });
+    assert.deepEqual(await current(), original);
+  });
+
+  test("gets only drills that scripts revert if the cluster can't be saved", async () => {
+    const snapshots = { ...fakeSnapshots().snapshots, save: async () => ({ refusal: "the disk is full" }) };
+    const toy = toyCatalog();
+    const catalog = { ...toy, causes: toy.causes.map((cause) => ({ ...cause, needs: { ...cause.needs, snapshots: cause.name === "a" } })) };
+    const env = envWith({ snapshots, catalog });
+    assert.match((await drill({ action: "start", causes: ["a"] }, { env })).text, /only a snapshot can revert/);
+    assert.equal(env.active(), undefined);
+    assert.match((await drill({ action: "start", causes: ["b"] }, { env, json: false })).text, /the disk is full.*It is down/s);
   });
 });
 

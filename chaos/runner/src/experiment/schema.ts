@@ -284,7 +284,7 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
           withDefault(choice("default", "none"), "default"),
         ),
         snapshot: described(
-          "The name of a [snapshot](../guides/snapshots.md) that is restored before each run. This discards the cluster's current state.",
+          "The name of a [snapshot](../guides/snapshots.md) that is restored before each run. The state that it replaces is first saved as another snapshot.",
           { type: "string", minLength: 1 },
         ),
         runs: described("The number of runs. Reports show the median.", { type: "integer", minimum: 1, maximum: 100, default: 1 }),

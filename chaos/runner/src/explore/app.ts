@@ -11,6 +11,7 @@ import { writeReport } from "../reports/files.ts";
 import { lastLog } from "../run/last-log.ts";
 import { lastView } from "../run/last-view.ts";
 import { SEEDS } from "../run/run-all.ts";
+import { UndoSnapshots } from "../run/undo-snapshots.ts";
 import { type FileOutcome, runFile } from "../run-file.ts";
 import { type CatalogFault, catalogOf } from "./catalog.ts";
 import { readSource, type Source } from "./experiment-file.ts";
@@ -35,8 +36,13 @@ const SNAPSHOT_STEM_MAX = 38;
 /** Searches for a fault schedule that fails an experiment, and exits with the code of the verdict. */
 export async function createExplorer(deps: ChaosDeps, config: ExploreConfig): Promise<Component> {
   const print = lastLog(config.running, deps.print);
-  const cluster = connectCluster(deps.clock, config, { ...config.env, KUBECONFIG: config.kubeconfig });
-  return untilInterrupted({ ...deps, print }, (signal) => explore({ ...deps, ...cluster, print, signal }, config).finally(cluster.close));
+  const undo = new UndoSnapshots(config.undo, print);
+  const cluster = connectCluster(deps.clock, config, { ...config.env, KUBECONFIG: config.kubeconfig }, undo);
+  const finish = () => {
+    undo.printSummary();
+    cluster.close();
+  };
+  return untilInterrupted({ ...deps, print }, (signal) => explore({ ...deps, ...cluster, print, signal }, config).finally(finish));
 }
 
 type Deps = ChaosDeps & ClusterConnection & { signal: AbortSignal };

@@ -46,10 +46,17 @@ export interface Control {
   close(): void;
 }
 
+/** What happens to the state that a restore replaces. */
+export interface RestorePolicy {
+  discard: boolean;
+  /** Gets the name of the snapshot in which it was saved. */
+  onSaved(name: string): void;
+}
+
 const TIMEOUT_MS = 30_000;
 const RESTORE_TIMEOUT_MS = 600_000;
 
-export function connectControl(socket: string, clock: Clock): Control {
+export function connectControl(socket: string, clock: Clock, restores?: RestorePolicy): Control {
   const channel = new Channel(`unix://${socket}`, { clock });
   const options = { timeout_ms: TIMEOUT_MS };
   const classifyError = (error: unknown): "lost" | "healed" => {
@@ -92,7 +99,16 @@ export function connectControl(socket: string, clock: Clock): Control {
     },
     removeSnapshot: async (name) => void (await channel.call(ControlService.removeSnapshot, { name }, options)),
     async restoreSnapshot(name, signal) {
-      for await (const _ of channel.replies(ControlService.restoreSnapshot, { name, timeoutMs: RESTORE_TIMEOUT_MS }, { signal }));
+      const request = { name, timeoutMs: RESTORE_TIMEOUT_MS, discard: restores?.discard ?? false };
+      try {
+        for await (const { undoSnapshot } of channel.replies(ControlService.restoreSnapshot, request, { signal })) {
+          if (undoSnapshot) restores?.onSaved(undoSnapshot);
+        }
+      } catch (error) {
+        if (!(error instanceof RpcError) || error.code !== Code.ABORTED) throw error;
+        const refusal = `snapshot "${name}" was not restored, because the cluster can't be saved first (${error.message})`;
+        throw new Error(`${refusal}. To lose all changes since the snapshot, add --discard`, { cause: error });
+      }
     },
     close: () => channel.close(),
   };

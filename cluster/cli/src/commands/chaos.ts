@@ -15,7 +15,7 @@ import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { DEFAULT_NAME } from "../select-cluster.ts";
 import { type CommonOptions, type Settings, settingsOf } from "../settings.ts";
-import { common, count, parseInteger } from "./common.ts";
+import { common, count, DISCARD_HELP, parseInteger } from "./common.ts";
 import { faultCommands } from "./faults.ts";
 
 /** All clusters share one report directory, so that their reports can be compared. */
@@ -40,6 +40,7 @@ export function chaosCommands(program: Command, context: Context): void {
 }
 
 interface RunOptions {
+  discard?: boolean;
   report?: string;
   runs?: number;
   seed?: number;
@@ -59,6 +60,8 @@ async function runOnCluster(context: Context, settings: Settings, args: readonly
     `--kubeconfig=${kubeconfigOf(settings)}`,
     `--report-dir=${reports}`,
     `--running-dir=${runningOf(settings)}`,
+    `--program=${context.hostEnv.command}${settings.name === DEFAULT_NAME ? "" : ` --name ${settings.name}`}`,
+    ...(options.discard ? ["--discard"] : []),
     ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
     ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
   ]);
@@ -83,6 +86,7 @@ function runCommands(chaos: Command, context: Context): void {
 
   withRunOptions(chaos.command("run <files...>"))
     .summary("Run experiments and report a verdict")
+    .option("--discard", DISCARD_HELP)
     .description(
       "Runs experiments and reports a verdict for each. An argument is a file, a directory of files, or the name of a built-in experiment such as etcd-leader. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
     )
@@ -120,6 +124,7 @@ function exploreCommand(chaos: Command, context: Context): void {
     .option("--for <duration>", "how long to search; shrinking and repeating a failure take additional time", positiveDuration, "10m")
     .option("--seed <n>", "random seed, to draw the schedules of an earlier search", parseInteger)
     .option("--runs <n>", "how often to repeat the smallest failing schedule (default: 5)", count(1, 100))
+    .option("--discard", DISCARD_HELP)
     .option("--save <file>", "the experiment file to write (default: NAME-SEED.yaml)")
     .option("--verbose", "print the events of each run")
     .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)")

@@ -24,3 +24,6 @@ export function parseInteger(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError("Use an integer.");
   return Number(text);
 }
+
+/** The help of `--discard`, which all commands have that may restore a snapshot on their own. */
+export const DISCARD_HELP = "when a snapshot is restored, don't first save what it replaces";

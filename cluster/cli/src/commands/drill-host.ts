@@ -2,7 +2,7 @@ import { type Command, Option, type OptionValues } from "commander";
 import { type Context, isMultiHost, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { spawnRunner } from "../spawn-runner.ts";
-import { count } from "./common.ts";
+import { count, DISCARD_HELP } from "./common.ts";
 import { drillCommands, drillSubcommand, seedOption } from "./drill.ts";
 
 /** Adds `flotilla drill` for real clusters. Its subcommands delegate to the drill runner, a separate binary. */
@@ -25,8 +25,9 @@ export function hostDrillCommands(program: Command, context: Context): void {
     .addOption(new Option("--only <part>", "run half of each proof").choices(["solution", "shortcuts"]))
     .option("--combinations <count>", "instead, solve this many random drills with several causes", count(1, 100_000))
     .option("--timeout <seconds>", "how long a check that must fail gets to pass", count(1, 3600), 5)
+    .option("--discard", DISCARD_HELP)
     .action((names: string[], options) => {
-      const { seed, only, combinations, timeout } = options;
-      return run({ action: "test", names, seed, only, combinations, symptomTimeout_ms: timeout * 1000 }, options);
+      const { seed, only, combinations, timeout, discard } = options;
+      return run({ action: "test", names, seed, only, combinations, discard, symptomTimeout_ms: timeout * 1000 }, options);
     });
 }

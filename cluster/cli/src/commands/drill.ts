@@ -2,10 +2,10 @@ import { TOPICS } from "@flotilla/drills/topics.ts";
 import type { DrillCommand } from "@flotilla/drills/view.ts";
 import { type Command, Option, type OptionValues } from "commander";
 import { UsageError } from "../errors.ts";
-import { common, count } from "./common.ts";
+import { common, count, DISCARD_HELP } from "./common.ts";
 
 const SEED_MAX = 2 ** 31 - 1;
-const FORCE = "go ahead although this may discard your own objects in the cluster";
+const FORCE = "start the drill although it may disrupt your own objects in the cluster";
 
 export const seedOption = (description: string): Option => new Option("--seed <seed>", description).argParser(count(0, SEED_MAX));
 
@@ -35,20 +35,21 @@ export function drillCommands(program: Command, run: (command: DrillCommand, opt
     .addOption(seedOption("the same seed, level and topic give the same drill (default: random)"))
     .addOption(new Option("--exam", "take five drills in 60 minutes, without hints").conflicts("level"))
     .addOption(new Option("--cause <name...>", "use these causes instead of random ones").conflicts(["topic", "level", "exam"]))
-    .option("--force", `${FORCE}, or the open drill`)
+    .option("--force", FORCE)
+    .option("--discard", DISCARD_HELP)
     .allowExcessArguments()
     .action((options, { args: [word] }: Command) => {
       if (word !== undefined) throw new UsageError(`unknown command "${word}"; list the commands with: flotilla drill --help`);
-      const { topic, level, seed, exam, cause, force } = options;
-      return run({ action: "start", topic, level, seed, exam, causes: cause, force }, options);
+      const { topic, level, seed, exam, cause, force, discard } = options;
+      return run({ action: "start", topic, level, seed, exam, causes: cause, force, discard }, options);
     });
 
   const add = (action: "status" | "hint" | "check" | "give-up" | "topics", summary: string) =>
     drillSubcommand(drill, action, summary).action((options) => run({ action }, options));
   const addReplacing = (action: "next" | "reset" | "stop", summary: string) =>
     drillSubcommand(drill, action, summary)
-      .option("--force", FORCE)
-      .action((options) => run({ action, force: options.force }, options));
+      .option("--discard", DISCARD_HELP)
+      .action((options) => run({ action, force: options.force, discard: options.discard }, options));
 
   add("status", "Show the ticket, your hints and your points, or the debrief").alias("ticket");
   add("hint", "Buy the next hint for 10 points");
@@ -60,9 +61,9 @@ export function drillCommands(program: Command, run: (command: DrillCommand, opt
     return run({ action: "answer", choices: numbers.map(Number) }, options);
   });
   add("give-up", "Show the causes and their solutions, for no points");
-  addReplacing("next", "Start the exam's next drill, or another drill like this one");
-  addReplacing("reset", "Undo your changes and break the cluster again in the same way");
-  addReplacing("stop", "End the drill and return the cluster to its previous state");
+  addReplacing("next", "Start the exam's next drill, or another drill like this one").option("--force", FORCE);
+  addReplacing("reset", "Redeploy the application and break the cluster again in the same way");
+  addReplacing("stop", "End the drill and revert its changes to the cluster");
   add("topics", "List the topics, with your progress").alias("ls");
   return drill;
 }

@@ -27,12 +27,13 @@ export function snapshotCommands(program: Command, context: Context): void {
   common(group.command("restore <snapshot>"))
     .summary("Return the cluster to a snapshot")
     .description(
-      "Discards everything that has happened since the snapshot, restarts all nodes from it, and waits for the pods that were Ready. The snapshot is kept.",
+      "Verifies the snapshot, discards everything that has happened since, restarts all nodes from it, and waits for the pods that were Ready. The snapshot is kept.",
     )
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
     .action((name: string, options) =>
       withControl(context, options, async ({ control, settings }) => {
-        await control.callWithProgress(ControlService.restoreSnapshot, { name, timeoutMs: options.timeout * 1000 }, display(context));
+        const request = { name, timeoutMs: options.timeout * 1000, discard: true };
+        await control.callWithProgress(ControlService.restoreSnapshot, request, display(context));
         // A cluster that was stopped may have another port now.
         await addContext(settings, (await control.call(ControlService.kubeconfig, {})).yaml, context.clock);
       }),

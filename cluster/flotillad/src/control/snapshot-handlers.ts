@@ -1,15 +1,20 @@
 import { Steps, streamHandler, unaryHandler } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Handlers } from "@flotilla/rpc";
-import type { ControlService } from "@flotilla/rpc/control";
+import { type ControlService, Progress_State } from "@flotilla/rpc/control";
 import type { Daemon } from "../daemon/index.ts";
+import { snapshotProblem } from "../snapshots/index.ts";
 
 /** Handlers of the snapshot RPCs. */
 export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   const { clock } = daemon.deps;
   return {
     saveSnapshot: streamHandler((request, send, canceled) => daemon.saveSnapshot(request, new Steps(clock, send), canceled)),
-    restoreSnapshot: streamHandler((request, send, canceled) => daemon.restoreSnapshot(request, new Steps(clock, send), canceled)),
+    restoreSnapshot: streamHandler((request, send, canceled) =>
+      daemon.restoreSnapshot(request, new Steps(clock, send), canceled, (undoSnapshot) =>
+        send({ step: "undo", message: `Saved snapshot "${undoSnapshot}"`, state: Progress_State.INFO, elapsedMs: 0, undoSnapshot }),
+      ),
+    ),
     exportSnapshot: streamHandler((request, send, canceled) => daemon.exportSnapshot(request, new Steps(clock, send), canceled)),
     listSnapshots: unaryHandler(() => {
       const { snapshots, damaged } = daemon.snapshots.store.list();
@@ -21,6 +26,7 @@ export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService
           nodes: spec.nodes.length,
         })),
         damaged: damaged.map(({ snapshot, message }) => ({ name: snapshot, message })),
+        supported: snapshotProblem(daemon.cluster().spec, daemon.snapshots.isRoot) === undefined,
       };
     }),
     removeSnapshot: unaryHandler(async ({ name }) => {

@@ -12,7 +12,7 @@ import {
   withNode,
 } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
-import { UsageError } from "@flotilla/control/errors.ts";
+import { IrreversibleRestoreError, UsageError } from "@flotilla/control/errors.ts";
 import {
   type ClusterConfig,
   type ExportSnapshotRequest,
@@ -247,21 +247,30 @@ export class Daemon {
     });
   }
 
-  restoreSnapshot({ name, timeoutMs }: RestoreSnapshotRequest, steps: Steps, canceled: AbortSignal): Promise<void> {
+  /** @param onSaved gets the name of the snapshot that undoes the restore */
+  restoreSnapshot(
+    { name, timeoutMs, discard }: RestoreSnapshotRequest,
+    steps: Steps,
+    canceled: AbortSignal,
+    onSaved: (name: string) => void,
+  ): Promise<void> {
     const { signal } = this.starting;
+    const interrupted = AbortSignal.any([canceled, signal, this.released.signal]);
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
-      const restore = await Restore.open(this.snapshots, cluster, name, steps, canceled);
+      const restore = await Restore.open(this.snapshots, cluster, name, steps, interrupted);
       try {
-        await restore.stage(steps, AbortSignal.any([canceled, signal, this.released.signal]));
+        await restore.stage(steps, interrupted);
         await this.faults.controller.stop(STOP_GRACE_MS);
         await this.faults.leases.healAll();
-        restore.commit();
+        if (discard) restore.commit();
+        else await restore.saveAndCommit(interrupted, onSaved);
       } catch (error) {
         await discardStaged(this.deps.clock, cluster.all());
         // Staging has started the agents of a stopped cluster.
         if (cluster.state.desired === "stopped") await this.stopAll(silentSteps(this.deps));
         else if (cluster.state.chaos) this.faults.controller.start();
+        if (error instanceof IrreversibleRestoreError) throw error;
         throw new UsageError(`${errorMessage(error)}. The cluster is unchanged`, { cause: error });
       }
       await this.bringUpRestored(restore, timeoutMs || TIMEOUT_MS, steps, signal);

@@ -4,5 +4,5 @@ export type { SnapshotDeps } from "./deps.ts";
 export { exportSnapshot } from "./export.ts";
 export { discardStaged, Restore } from "./restore.ts";
 export { readyPods } from "./restored-keys.ts";
-export { saveSnapshot } from "./save.ts";
+export { saveSnapshot, snapshotProblem } from "./save.ts";
 export { SnapshotStore } from "./store.ts";

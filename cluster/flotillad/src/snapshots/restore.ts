@@ -4,10 +4,10 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, withTimeout } from "@flotilla/base";
+import { type Clock, errorMessage, withTimeout } from "@flotilla/base";
 import { type ClusterSpec, changeHostPorts, controlPlanesOf, type NodeSpec, resourcesOf, STAGING } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
-import { UsageError } from "@flotilla/control/errors.ts";
+import { IrreversibleRestoreError, UsageError } from "@flotilla/control/errors.ts";
 import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { NodeAgentService as Agent, PowerRequest_Action } from "@flotilla/rpc/node";
 import type { Cluster } from "../cluster/index.ts";
@@ -17,7 +17,7 @@ import { highestRevision, writeMember } from "./etcd.ts";
 import { restoreImages } from "./images.ts";
 import { replacedFiles } from "./node-files.ts";
 import { restoredKeys } from "./restored-keys.ts";
-import { onAllNodes } from "./save.ts";
+import { onAllNodes, saveUndoSnapshot } from "./save.ts";
 import { requireSpace } from "./space.ts";
 import type { Snapshot } from "./store.ts";
 import { volumeImages } from "./volumes.ts";
@@ -95,6 +95,27 @@ export class Restore {
     });
   }
 
+  /**
+   * Saves the cluster as another snapshot, and commits the restore. Only the user ever deletes that snapshot.
+   * @param onSaved gets its name, before anything is replaced
+   * @throws IrreversibleRestoreError, in which case the restore isn't committed
+   */
+  async saveAndCommit(canceled: AbortSignal, onSaved: (name: string) => void): Promise<void> {
+    let isCommitted = false;
+    try {
+      await saveUndoSnapshot(this.deps, this.cluster, this.snapshot, canceled, async (name) => {
+        onSaved(name);
+        this.commit();
+        isCommitted = true;
+        await this.cutPower();
+      });
+    } catch (error) {
+      if (!isCommitted) throw new IrreversibleRestoreError(errorMessage(error), { cause: error });
+      // There is no way back now, and `finish` cuts the power again.
+      this.deps.log.warn("a committed restore was interrupted while the nodes were frozen", { error });
+    }
+  }
+
   /** Commits the restore. From now on, the cluster doesn't start before `finish` has succeeded. */
   commit(): void {
     const { cluster, snapshot } = this;
@@ -116,7 +137,7 @@ export class Restore {
       await cluster.provision();
       // A node that still ran could send its old state to a restored one.
       await cluster.hollow.stop();
-      await Promise.all(cluster.all().map((node) => node.power(PowerRequest_Action.CUT)));
+      await this.cutPower();
       await this.restoreNodes();
       const unstaged = cluster.all().filter(({ name }) => !this.staged.has(name));
       // The old files go first, in case the disk is what made an earlier attempt fail.
@@ -137,6 +158,10 @@ export class Restore {
 
   private get hasContainers(): boolean {
     return this.deps.driver.kind === "containers";
+  }
+
+  private async cutPower(): Promise<void> {
+    await Promise.all(this.cluster.all().map((node) => node.power(PowerRequest_Action.CUT)));
   }
 
   private async restoreNodes(): Promise<void> {

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { type Clock, raceAbort, raceTimeout, retry, siBytes } from "@flotilla/base";
+import { type Clock, raceAbort, raceTimeout, retry, rfc3339, siBytes } from "@flotilla/base";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
@@ -15,14 +15,14 @@ import { imageNames, saveImages } from "./images.ts";
 import { savedFiles } from "./node-files.ts";
 import { requireReadable } from "./objects.ts";
 import { withDiskSpaceGuard } from "./space.ts";
-import type { SnapshotPaths } from "./store.ts";
+import type { Snapshot, SnapshotPaths } from "./store.ts";
 import { externalVolumes, volumeImages } from "./volumes.ts";
 
 /** An agent gives up after 30 seconds itself. The other nodes are frozen meanwhile. */
 const FREEZE_TIMEOUT_MS = 45_000;
 
 /** Returns why a cluster can't have snapshots, or undefined if it can. */
-function snapshotProblem({ cloud, federation, etcd, runtime }: ClusterSpec, isRoot: boolean): string | undefined {
+export function snapshotProblem({ cloud, federation, etcd, runtime }: ClusterSpec, isRoot: boolean): string | undefined {
   if (cloud) return "the cloud's instances, disks and load balancers are outside of the nodes";
   if (federation) return "a federation's workloads are in its member clusters";
   if (etcd) return "only Flotilla's etcd can be restored from one, and this cluster has --etcd-binary";
@@ -42,21 +42,58 @@ export async function saveSnapshot(
   const { clock, layout, store } = deps;
   const problem = snapshotProblem(cluster.spec, deps.isRoot);
   if (problem) throw new UsageError(`this cluster can't have snapshots: ${problem}`);
-  const { size_bytes } = await store.add(request.name, async (paths) => {
-    const { spec, down, chaos = false } = structuredClone(cluster.state);
+  const write = async (paths: SnapshotPaths) => {
     const etcd = await deps.etcdClient(await findLeader(clock, cluster));
-    const created_ms = clock.now();
     const keys = await steps.step("save", "Pausing the nodes to copy etcd and the volumes", () =>
       withDiskSpaceGuard(clock, layout.state, canceled, (signal) =>
         whileFrozen(clock, cluster.all(), signal, (frozen) => copyState(cluster, etcd, request, paths, frozen)),
       ),
     );
-    writeFileSync(paths.keys, formatKeyLines(keys));
-    const images = await saveImages(imageDeps(deps, cluster), imageNames(keys), paths);
-    canceled.throwIfAborted();
-    return { created_ms, spec, down, chaos, images };
-  });
+    return completeSnapshot(deps, cluster, keys, paths);
+  };
+
+  const { size_bytes } = await store.add(request.name, write, canceled);
   steps.info(`Saved snapshot "${request.name}" (${siBytes(size_bytes)})`);
+}
+
+/**
+ * Saves what a restore of `target` is about to replace. It needs an etcd leader, but neither the API nor any kubelet.
+ * @param onSaved gets the new snapshot's name. The nodes stay frozen until it resolves, so they acknowledge no write that the snapshot lacks
+ * @throws UsageError
+ */
+export async function saveUndoSnapshot(
+  deps: SnapshotDeps,
+  cluster: Cluster,
+  target: Snapshot,
+  canceled: AbortSignal,
+  onSaved: (name: string) => Promise<void>,
+): Promise<void> {
+  const { clock, layout, store } = deps;
+  if (cluster.state.desired !== "running" || cluster.state.restoring) throw new UsageError("the cluster is not running");
+
+  const etcd = await deps.etcdClient(await findLeader(clock, cluster));
+  // A restore doesn't touch the data of external volumes. It does replace the target's images, even those that no pod uses now.
+  const request = { name: `undo-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`, skipExternalVolumes: true };
+  const replacedImages = target.images.pulled.map(({ name }) => name);
+
+  await whileFrozen(clock, cluster.all(), canceled, async (frozen) => {
+    const write = async (paths: SnapshotPaths) => {
+      const keys = await withDiskSpaceGuard(clock, layout.state, frozen, (signal) => copyState(cluster, etcd, request, paths, signal));
+      return completeSnapshot(deps, cluster, keys, paths, replacedImages);
+    };
+    await store.add(request.name, write, frozen);
+    await onSaved(request.name);
+  });
+}
+
+/** Adds etcd's keys and the images to a snapshot that has the nodes' files, and describes it. */
+async function completeSnapshot(deps: SnapshotDeps, cluster: Cluster, keys: KeyLine[], paths: SnapshotPaths, moreImages: string[] = []) {
+  const { spec, down, chaos = false } = structuredClone(cluster.state);
+  const created_ms = deps.clock.now();
+
+  writeFileSync(paths.keys, formatKeyLines(keys));
+  const images = await saveImages(imageDeps(deps, cluster), [...imageNames(keys), ...moreImages], paths);
+  return { created_ms, spec, down, chaos, images };
 }
 
 /** On a busy host, members may miss the short timeout of one attempt. */

@@ -101,10 +101,7 @@ export class NodeFiles {
       if (config.docker) await removeContainers({ ...deps, docker: createDocker(config.docker.endpoint) }, config.docker.labels);
       await Promise.all([unmountForRemoval(root, deps.log), run(["sh", "-c", RESET_POD_NETWORK])]);
       if (config.cgroup) await removeCgroups(deps.clock, config.cgroup.name);
-      mkdirSync(paths.staging, { recursive: true });
-      const exclude = [...files.exclude, paths.staging.slice(root.length + 1)];
-      await run(REMOVE_PATHS, { cwd: root, stdin: encodePath(selectPaths(root, { ...files, exclude }).join("\0")) });
-      moveEntries(paths.staging, root);
+      await replaceWithStaged(root, paths.staging, files);
       await run(["sync", "--file-system", root]);
     });
   }
@@ -114,6 +111,14 @@ export class NodeFiles {
     if (!sandbox.isDedicated) throw new UsageError(`${config.name} is a separate host, whose files a snapshot can't have`);
     return this.mutex.runExclusive(() => action(paths.root));
   }
+}
+
+/** Deletes the selected files in `root`, and moves those in its subdirectory `staging` there. */
+export async function replaceWithStaged(root: string, staging: string, files: FileSelection): Promise<void> {
+  mkdirSync(staging, { recursive: true });
+  const exclude = [...files.exclude, staging.slice(root.length + 1)];
+  await run(REMOVE_PATHS, { cwd: root, stdin: encodePath(selectPaths(root, { ...files, exclude }).join("\0")) });
+  moveEntries(staging, root);
 }
 
 async function copyPaths(root: string, selection: FileSelection, target: string, signal: AbortSignal): Promise<void> {

@@ -20,6 +20,11 @@ export function Drills() {
   const isChanging = state?.working === "preparing" || state?.working === "ending";
   return (
     <>
+      {drills.notices.value.map((notice) => (
+        <p key={notice} class="problem" role="alert">
+          {notice}
+        </p>
+      ))}
       {problem && <Problem {...problem} />}
       {!state && !problem && <p class="note">{details.loading}</p>}
       <p class={isChanging ? "note busy" : "sr-only"} role="status">
@@ -40,7 +45,7 @@ function NoDrill({ state }: { state: DrillsState }) {
 }
 
 /** Why a command failed. */
-function Problem({ message, forced }: DrillProblem) {
+function Problem({ message, retry }: DrillProblem) {
   const { drills } = useDashboard();
   const strings = useDrillTexts();
   const element = useRef<HTMLDivElement>(null);
@@ -50,9 +55,9 @@ function Problem({ message, forced }: DrillProblem) {
       <p role="alert">
         <Sentence of={message.charAt(0).toUpperCase() + message.slice(1)} />
       </p>
-      {forced && (
-        <button type="button" onClick={() => drills.send(forced)}>
-          {strings.force}
+      {retry && (
+        <button type="button" onClick={() => drills.send(retry.command)}>
+          {strings[retry.consent]}
         </button>
       )}
     </div>

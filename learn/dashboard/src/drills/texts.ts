@@ -30,6 +30,7 @@ const en = {
   incomplete: "The setup of this drill was interrupted.",
   again: "Try again",
   force: "Go ahead anyway",
+  discard: "Discard my changes",
 
   examDrill: (number: number, count: number) => `Exam: drill ${number} of ${count}`,
   seed: (seed: number) => `seed ${seed}`,
@@ -127,6 +128,7 @@ const es: typeof en = {
   incomplete: "La preparación de este simulacro se interrumpió.",
   again: "Repetir",
   force: "Continuar de todos modos",
+  discard: "Descartar mis cambios",
 
   examDrill: (number, count) => `Examen: ${number} de ${count}`,
   seed: (seed) => `semilla ${seed}`,

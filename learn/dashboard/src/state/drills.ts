@@ -1,5 +1,5 @@
 // The cluster's drills. `flotilla drill follow` runs them, and the dashboard renders its updates.
-import type { DrillCommand, Drills as DrillsState, DrillUpdate } from "@flotilla/drills/view.ts";
+import type { Consent, DrillCommand, Drills as DrillsState, DrillUpdate } from "@flotilla/drills/view.ts";
 import { type ReadonlySignal, signal } from "@preact/signals";
 import { keepConnected, type ReconnectingSocket } from "./connection.ts";
 import type { DashboardDeps } from "./deps.ts";
@@ -9,8 +9,8 @@ const RETRY_MS = 4000;
 
 export interface DrillProblem {
   message: string;
-  /** The same command with `force`, if it was refused to protect the user's own objects. */
-  forced?: DrillCommand;
+  /** The same command with the consent that it needs, if it was refused to protect the user's own objects. */
+  retry?: { consent: Consent; command: DrillCommand };
 }
 
 export interface Drills {
@@ -18,6 +18,8 @@ export interface Drills {
   state: ReadonlySignal<(DrillsState & { received_ms: number }) | undefined>;
   /** Why the last command failed. */
   problem: ReadonlySignal<DrillProblem | undefined>;
+  /** What the last command has done to the cluster, such as how to undo a restore. */
+  notices: ReadonlySignal<readonly string[]>;
   /** Whether the last command is still unanswered. Further commands are ignored, so that a double click doesn't pay for two hints. */
   isPending: ReadonlySignal<boolean>;
   /** Whether a drill has been requested or seen in this tab, so that a link has nothing left to start. */
@@ -32,6 +34,7 @@ export interface Drills {
 export function createDrills(deps: DashboardDeps): Drills {
   const state = signal<Drills["state"]["value"]>(undefined);
   const problem = signal<DrillProblem | undefined>();
+  const notices = signal<readonly string[]>([]);
   const isPending = signal(false);
   const hasBegun = signal(false);
   let connection: { locale: string; socket: ReconnectingSocket } | undefined;
@@ -46,11 +49,16 @@ export function createDrills(deps: DashboardDeps): Drills {
     if ("drills" in update && (update.drills.drill || update.drills.working)) hasBegun.value = true;
     if ("drills" in update) state.value = { ...update.drills, received_ms: deps.now() };
     else if ("results" in update) deps.saveFile(update.results.name, update.results.text);
-    else problem.value = { message: update.problem, ...(update.canForce && sent && { forced: { ...sent, force: true } as DrillCommand }) };
+    else if ("notice" in update) notices.value = [...notices.peek(), update.notice];
+    else {
+      const retry = update.needs && sent && { consent: update.needs, command: { ...sent, [update.needs]: true } };
+      problem.value = { message: update.problem, ...(retry && { retry }) };
+    }
   };
   return {
     state,
     problem,
+    notices,
     isPending,
     hasBegun,
     follow(locale) {
@@ -66,6 +74,7 @@ export function createDrills(deps: DashboardDeps): Drills {
     send(command) {
       if (isPending.peek()) return;
       problem.value = undefined;
+      notices.value = [];
       sent = command;
       if (command.action === "start") hasBegun.value = true;
       isPending.value = command.action !== "student";

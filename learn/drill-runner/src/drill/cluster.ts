@@ -1,5 +1,5 @@
 // What drills read from a cluster themselves, rather than with scripts.
-import { type Condition, type KubeObject, Nodes, Pods, type ResourceType } from "@flotilla/api";
+import { type Condition, type KubeObject, Namespaces, Nodes, Pods, type ResourceType } from "@flotilla/api";
 import { retry, withTimeout } from "@flotilla/base";
 import { INVENTORIED, type Inventory, inventoryOf, type Needs, type NodeNames } from "@flotilla/drills";
 import { type LabEnvironment, SIMULATED } from "@flotilla/lab-runner/core";
@@ -10,7 +10,7 @@ const REQUEST_TIMEOUT_MS = 20_000;
 const RETRY_TIMEOUT_MS = 5_000;
 const POLL_INTERVAL_MS = 500;
 
-export async function describeCluster({ lab, nodeDisks = false }: DrillEnvironment): Promise<{ nodes: NodeNames; size: Needs }> {
+export async function describeCluster({ lab, snapshots, nodeDisks = false }: DrillEnvironment): Promise<{ nodes: NodeNames; size: Needs }> {
   const { nodes } = await lab.control.status();
   const named = (role: string) => nodes.filter((node) => node.role === role).map(({ name }) => name);
   const controlPlanes = named("control-plane");
@@ -18,7 +18,13 @@ export async function describeCluster({ lab, nodeDisks = false }: DrillEnvironme
   const realNodes = nodes.every(({ runtime }) => runtime !== SIMULATED);
   return {
     nodes: { controlPlanes, workers },
-    size: { controlPlanes: controlPlanes.length, workers: workers.length, realNodes, nodeDisks },
+    size: {
+      controlPlanes: controlPlanes.length,
+      workers: workers.length,
+      realNodes,
+      nodeDisks,
+      snapshots: (await snapshots?.areSupported()) ?? false,
+    },
   };
 }
 
@@ -37,24 +43,31 @@ export function takeInventory(lab: LabEnvironment): Promise<Inventory> {
   });
 }
 
+/** Returns the UID of the namespace kube-system, which only changes if etcd loses its data. */
+export async function readClusterUid(lab: LabEnvironment): Promise<string> {
+  const namespaces = await list(lab, Namespaces);
+  return namespaces.find(({ metadata }) => metadata.name === "kube-system")?.metadata.uid ?? "";
+}
+
 function isReady(object: KubeObject): boolean {
   const { phase, conditions = [] } = (object["status"] ?? {}) as { phase?: string; conditions?: Condition[] };
   return phase === "Succeeded" || conditions.some(({ type, status }) => type === "Ready" && status === "True");
 }
 
 /** @throws Error that says what is wrong */
-async function checkHealth(lab: LabEnvironment): Promise<void> {
+async function checkHealth(lab: LabEnvironment, clusterUid: string | undefined): Promise<void> {
   const { nodes, components } = await lab.control.status();
   const down = [...nodes, ...components].find(({ state }) => state !== "running");
   if (down) throw new Error(`${down.name}: ${down.state}`);
   const objects = await Promise.all([list(lab, Nodes), list(lab, Pods, "kube-system")]);
   const notReady = objects.flat().find((object) => !isReady(object));
   if (notReady) throw new Error(`${notReady.metadata.name}: NotReady`);
+  if (clusterUid !== undefined && clusterUid !== (await readClusterUid(lab))) throw new Error("etcd has lost its data");
 }
 
 /** Waits until all components run, and all nodes and system pods are Ready. Resolves to what is still wrong, or to undefined. */
-export const awaitHealth = (lab: LabEnvironment, timeout_ms: number): Promise<string | undefined> =>
-  retry(lab.deps.clock, { timeout_ms, interval_ms: POLL_INTERVAL_MS }, () => checkHealth(lab)).then(
+export const awaitHealth = (lab: LabEnvironment, timeout_ms: number, clusterUid?: string): Promise<string | undefined> =>
+  retry(lab.deps.clock, { timeout_ms, interval_ms: POLL_INTERVAL_MS }, () => checkHealth(lab, clusterUid)).then(
     () => undefined,
     (error: Error) => error.message,
   );

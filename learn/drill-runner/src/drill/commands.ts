@@ -21,7 +21,7 @@ export async function dispatch(session: DrillSession, command: ViewCommand): Pro
     case "next":
     case "reset":
     case "stop":
-      return void (await session[command.action](command.force === true));
+      return void (await session[command.action](command));
     case "hint":
     case "check":
       return session[command.action]();

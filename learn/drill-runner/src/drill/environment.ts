@@ -16,7 +16,8 @@ export interface Before {
   inventory: Inventory;
   /** The namespace of the learner's context, by kubeconfig. */
   namespaces: Record<string, string>;
-  hasSnapshot: boolean;
+  /** Missing if the cluster couldn't be saved. The UID is as `readClusterUid` returns it. */
+  snapshot?: { name: string; clusterUid: string };
 }
 
 /**
@@ -30,12 +31,17 @@ export type ActiveDrill = Selection & { nodes: NodeNames; before: Before } & (
     | { phase: "finished"; journal: string; lastCheck: CheckResult[]; actions: Action[] }
   );
 
-/** The one snapshot that drills keep of a cluster. */
 export interface Snapshots {
-  /** Replaces the snapshot. Resolves to false if this cluster can't have one. */
-  save(): Promise<boolean>;
-  restore(): Promise<void>;
-  remove(): Promise<void>;
+  /** Whether this kind of cluster can have snapshots. A save may still be refused. */
+  areSupported(): Promise<boolean>;
+  save(): Promise<{ name: string } | { refusal: string }>;
+  /**
+   * Restores a snapshot. Unless `discard` is set, it first saves the cluster as another one, whose name `onSaved` gets.
+   * @throws ConsentError if the cluster can't be saved
+   */
+  restore(name: string, discard: boolean, onSaved: (name: string) => void): Promise<void>;
+  remove(name: string): Promise<void>;
+  formatRestoreCommand(name: string): string;
 }
 
 /** Everything that drills need from a real cluster (`host/environment.ts`) or from the playground. */

@@ -2,13 +2,15 @@
 //
 // Invariants:
 // 1. The active drill is stored before the first change of the cluster, so an interrupted setup can be torn down.
-// 2. Without `force`, no drill starts on a cluster with the user's own objects, and no snapshot is restored over them.
-// 3. The snapshot is restored only if the scripts can't revert the drill, because a restore reboots all nodes.
+// 2. No cause is injected that neither a script nor a snapshot can revert.
+// 3. A learner's cluster is restored only if it is still unhealthy after the scripts. Without `discard`, flotillad saves it first.
+// 4. Only the snapshot from before the drill is ever deleted, never one that undoes a restore.
 import { assert } from "@flotilla/base";
 import { changedSince, type Drill, drillOf, fits, type Inventory, needsOf, userObjectsOf } from "@flotilla/drills";
 import { createNamespace, removeNamespace } from "@flotilla/lab-runner/core";
 import { ConsentError, DrillError } from "../errors.ts";
-import { awaitHealth, describeCluster, takeInventory } from "./cluster.ts";
+import type { Messages } from "../messages.ts";
+import { awaitHealth, describeCluster, readClusterUid, takeInventory } from "./cluster.ts";
 import type { ActiveDrill, Before, DrillEnvironment, Selection } from "./environment.ts";
 import { healthChecksOf } from "./grade.ts";
 import { DrillScripts, ScriptError } from "./scripts.ts";
@@ -16,6 +18,9 @@ import { DrillScripts, ScriptError } from "./scripts.ts";
 const HEALTH_TIMEOUT_MS = 30_000;
 const APPLICATION_TIMEOUT_MS = 120_000;
 const SYMPTOM_TIMEOUT_MS = 120_000;
+
+/** Tells the user what is being done to their cluster. */
+export type Notify = (localize: (messages: Messages) => string) => void;
 
 type Preparing = ActiveDrill & { phase: "preparing" };
 
@@ -38,20 +43,28 @@ export async function checkSize(env: DrillEnvironment, { causes }: Selection): P
   const { size } = await describeCluster(env);
   if (fits(needs, size)) return;
   if (!size.realNodes) throw new DrillError((messages) => messages.needsRealCluster);
+  if (needs.snapshots && !size.snapshots) throw new DrillError((messages) => messages.needsSnapshot);
   throw new DrillError((messages) => (needs.nodeDisks && !size.nodeDisks ? messages.needsDisks : messages.needsNodes(needs)));
 }
 
 /** Checks that the cluster is suitable for drills, and saves its state. @throws DrillError */
-export async function saveCluster({ lab, catalog, snapshots }: DrillEnvironment, force: boolean): Promise<Before> {
+export async function saveCluster({ lab, catalog, snapshots }: DrillEnvironment, force: boolean, notify: Notify): Promise<Before> {
   if (lab.activeLab()) throw new DrillError((messages) => messages.labRunning);
   const problem = await awaitHealth(lab, HEALTH_TIMEOUT_MS);
   if (problem !== undefined) throw new DrillError((messages) => messages.unhealthy(problem));
   const [inventory, namespaces] = await Promise.all([takeInventory(lab), lab.namespaces()]);
   const [own] = userObjectsOf(inventory);
   // Without snapshots, as in the playground, nothing of the user's can be lost.
-  if (own !== undefined && snapshots && !force) throw new ConsentError((messages) => messages.clusterInUse(own));
+  if (own !== undefined && snapshots && !force) throw new ConsentError("force", (messages) => messages.clusterInUse(own));
   await lab.makeImages(catalog.application.images, lab.scripts("default", {}), () => {});
-  return { inventory, namespaces, hasSnapshot: (await snapshots?.save()) ?? false };
+  if (!snapshots) return { inventory, namespaces };
+
+  const clusterUid = await readClusterUid(lab);
+  const saved = await snapshots.save();
+  if ("name" in saved) return { inventory, namespaces, snapshot: { name: saved.name, clusterUid } };
+
+  notify((messages) => messages.noSnapshot(saved.refusal));
+  return { inventory, namespaces };
 }
 
 /**
@@ -61,7 +74,8 @@ export async function saveCluster({ lab, catalog, snapshots }: DrillEnvironment,
  */
 export async function reserve(env: DrillEnvironment, selection: Selection, before: Before, journal?: string): Promise<Preparing> {
   const { nodes } = await describeCluster(env);
-  const { namespace } = drillFor(env, { ...selection, nodes });
+  const { namespace, causes } = drillFor(env, { ...selection, nodes });
+  if (needsOf(causes).snapshots && !before.snapshot) throw new DrillError((messages) => messages.needsSnapshot);
   if (Object.hasOwn(before.inventory.objects, `namespaces/${namespace}`))
     throw new DrillError((messages) => messages.namespaceTaken(namespace));
   const active: Preparing = { ...selection, nodes, before, phase: "preparing", by: env.lab.self, ...(journal && { journal }) };
@@ -69,10 +83,23 @@ export async function reserve(env: DrillEnvironment, selection: Selection, befor
   return active;
 }
 
-/** Forgets the active drill, which has been torn down, and deletes the snapshot. */
-export async function release(env: DrillEnvironment): Promise<void> {
+/** Forgets the active drill, which has been torn down, and deletes the snapshot from before it unless the user may need that. */
+export async function release(env: DrillEnvironment, { snapshot }: Before, result?: TearDown): Promise<void> {
   env.setActive(undefined);
-  await env.snapshots?.remove();
+  if (snapshot && result?.outcome !== "changed") await env.snapshots?.remove(snapshot.name);
+}
+
+/** Switches kubectl back from the drill's namespace, with which new objects would be deleted. One that the user has chosen stays. */
+export async function leaveNamespace(
+  env: DrillEnvironment,
+  active: Pick<ActiveDrill, "draw" | "causes" | "nodes" | "before">,
+): Promise<void> {
+  const { namespace } = drillFor(env, active);
+  const elsewhere = Object.entries(await env.lab.namespaces()).filter(([, current]) => current !== namespace);
+  const moved = new Set(elsewhere.map(([kubeconfig]) => kubeconfig));
+  await env.lab.useNamespaces(
+    Object.fromEntries(Object.entries(active.before.namespaces).filter(([kubeconfig]) => !moved.has(kubeconfig))),
+  );
 }
 
 /**
@@ -110,46 +137,75 @@ export async function inject(env: DrillEnvironment, drill: Drill): Promise<void>
 export interface TearDown {
   /** Why the scripts weren't enough: errors, and objects that differ from before the drill. Empty if they were. */
   problems: string[];
-  /** Whether the snapshot was restored because of them. */
-  wasRestored: boolean;
+  /**
+   * - "reverted": what was there before the drill is unchanged. There may be new objects
+   * - "changed": it isn't, or a script has failed. The cluster is left like that
+   * - "restored": the snapshot was restored
+   */
+  outcome: "reverted" | "changed" | "restored";
+}
+
+export interface TearDownOptions {
+  discard: boolean;
+  notify: Notify;
+  /** Whether any difference causes a restore, so that one trial of a proof can't affect the next. */
+  isTrial?: boolean;
 }
 
 /**
  * Reverts the active drill. It is idempotent.
- * @param isRepaired whether a repair has passed grading
- * @throws DrillError if the cluster is broken, and only a restore that might discard the user's objects can repair it
+ * @throws ConsentError if only a restore can repair the cluster, and its state can't be saved first
  */
-export async function tearDown(env: DrillEnvironment, active: ActiveDrill, isRepaired: boolean, force: boolean): Promise<TearDown> {
+export async function tearDown(
+  env: DrillEnvironment,
+  active: ActiveDrill,
+  { discard, notify, isTrial }: TearDownOptions,
+): Promise<TearDown> {
   const { lab, snapshots } = env;
-  const { before } = active;
-  const drill = drillFor(env, active);
-  const damage = await revert(env, drill, isRepaired);
-  const inventory = await takeInventory(lab).catch((error: Error) => error);
-  const isApiDown = inventory instanceof Error;
-  const problems = damage !== undefined ? [damage] : isApiDown ? [inventory.message] : changedSince(before.inventory, inventory);
-  const needsRestore = problems.length > 0 && before.hasSnapshot;
-  // Without the API, nobody can tell whether the user has created objects during the drill.
-  if (needsRestore && isApiDown && !force) throw new ConsentError((messages) => messages.restoreMayDiscard);
-  const [own] = force || isApiDown ? [] : userObjectsOf(inventory, drill.namespace);
-  if (needsRestore && own !== undefined && damage !== undefined) throw new ConsentError((messages) => messages.restoreDiscards(own));
-  const wasRestored = needsRestore && own === undefined;
-  if (wasRestored) await snapshots?.restore();
-  await lab.useNamespaces(before.namespaces);
-  return { problems, wasRestored };
+  const { inventory, snapshot } = active.before;
+
+  const { isHealthy, failures } = await revert(env, drillFor(env, active), snapshot?.clusterUid);
+  await leaveNamespace(env, active);
+  const changes = isHealthy ? changedSince(inventory, await takeInventory(lab)) : [];
+  const problems = [...failures, ...changes];
+
+  if (snapshots && snapshot && (isTrial ? problems.length > 0 : !isHealthy)) {
+    notify((messages) => messages.restoring);
+    await snapshots.restore(snapshot.name, discard, (undo) =>
+      notify((messages) => messages.undoSaved(snapshots.formatRestoreCommand(undo))),
+    );
+    return { problems, outcome: "restored" };
+  }
+
+  const altered = changes.filter((key) => Object.hasOwn(inventory.objects, key));
+  if (failures.length === 0 && altered.length === 0) return { problems, outcome: "reverted" };
+
+  if (snapshots && snapshot) notify((messages) => messages.notRestored(snapshots.formatRestoreCommand(snapshot.name)));
+  return { problems, outcome: "changed" };
 }
 
-/** Runs the `cleanUp` scripts and deletes the namespace. Resolves to the reason if that doesn't leave a healthy cluster. */
-async function revert(env: DrillEnvironment, drill: Drill, isRepaired: boolean): Promise<string | undefined> {
-  const irreversible = drill.causes.find(({ layer, cleanUp }) => layer !== "workload" && cleanUp === "");
-  if (irreversible && !isRepaired) return `${irreversible.name} has no cleanUp`;
+/** Runs the `cleanUp` scripts and deletes the namespace. */
+async function revert(
+  env: DrillEnvironment,
+  drill: Drill,
+  clusterUid: string | undefined,
+): Promise<{ isHealthy: boolean; failures: string[] }> {
+  const findDamage = () => awaitHealth(env.lab, HEALTH_TIMEOUT_MS, clusterUid);
+
+  // Scripts can't repair such a cause, and would delete the backup with which the user still can.
+  const unrepaired = needsOf(drill.causes).snapshots ? await findDamage() : undefined;
+  if (unrepaired !== undefined) return { isHealthy: false, failures: [unrepaired] };
+
   const scripts = new DrillScripts(env, drill);
   const failures: string[] = [];
   for (const fixture of [...drill.causes.toReversed(), ...drill.symptoms, drill.application]) {
     const { passed, output } = await scripts.run(fixture, fixture.cleanUp);
     if (!passed) failures.push(`cleanUp of ${fixture.name} failed:\n${output}`);
   }
-  const unhealthy = await awaitHealth(env.lab, HEALTH_TIMEOUT_MS);
-  if (unhealthy !== undefined) failures.push(unhealthy);
-  else await removeNamespace(env.lab, drill.namespace, true).catch((error: Error) => failures.push(error.message));
-  return failures[0];
+
+  const damage = await findDamage();
+  if (damage !== undefined) return { isHealthy: false, failures: [...failures, damage] };
+
+  await removeNamespace(env.lab, drill.namespace, true).catch((error: Error) => failures.push(error.message));
+  return { isHealthy: true, failures };
 }

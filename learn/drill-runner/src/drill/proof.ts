@@ -6,7 +6,7 @@ import { DrillError } from "../errors.ts";
 import { describeCluster } from "./cluster.ts";
 import type { DrillEnvironment, Selection } from "./environment.ts";
 import { type Grade, grade, recoveryOf } from "./grade.ts";
-import { deploy, drillFor, inject, release, reserve, saveCluster, tearDown } from "./lifecycle.ts";
+import { deploy, drillFor, inject, release, reserve, saveCluster, type TearDownOptions, tearDown } from "./lifecycle.ts";
 import { DrillScripts } from "./scripts.ts";
 
 export interface ProofOptions {
@@ -18,6 +18,7 @@ export interface ProofOptions {
   combinations?: number | undefined;
   /** How long the symptoms get to disappear when they must not. */
   symptomTimeout_ms: number;
+  discard?: boolean | undefined;
 }
 
 /** One run of a drill, from setup to teardown. It is JSON, and works on any cluster that is large enough. */
@@ -74,14 +75,24 @@ function planCombinations(catalog: Catalog, cluster: Needs, wanted: readonly Cau
 }
 
 /** Runs all trials on one cluster. @throws DrillError if the cluster is unsuitable */
-export async function prove(env: DrillEnvironment, options: ProofOptions, report: (result: TrialResult) => void): Promise<string[]> {
+export async function prove(
+  env: DrillEnvironment,
+  options: ProofOptions,
+  report: (result: TrialResult) => void,
+  notify: TearDownOptions["notify"],
+): Promise<string[]> {
   const { trials, skipped } = planTrials(env.catalog, (await describeCluster(env)).size, options);
-  for (const trial of trials) report(await runTrial(env, trial, options.symptomTimeout_ms));
+  for (const trial of trials) report(await runTrial(env, trial, options.symptomTimeout_ms, { discard: options.discard === true, notify }));
   return skipped;
 }
 
 /** @throws DrillError if the cluster is unsuitable */
-export function runTrial(env: DrillEnvironment, { title, selection, plan }: Trial, symptomTimeout_ms: number): Promise<TrialResult> {
+export function runTrial(
+  env: DrillEnvironment,
+  { title, selection, plan }: Trial,
+  symptomTimeout_ms: number,
+  options: TearDownOptions = { discard: false, notify() {} },
+): Promise<TrialResult> {
   const { clock } = env.lab.deps;
   return env.lab.withLock(async () => {
     if (env.active()) throw new DrillError((messages) => messages.stopFirst);
@@ -91,7 +102,7 @@ export function runTrial(env: DrillEnvironment, { title, selection, plan }: Tria
       result.durations_ms[name] = Math.round(clock.monotonic() - phaseStart_ms);
       phaseStart_ms = clock.monotonic();
     };
-    const active = await reserve(env, selection, await saveCluster(env, false));
+    const active = await reserve(env, selection, await saveCluster(env, false, options.notify));
     const drill = drillFor(env, active);
     try {
       const proof = new Proof(env, drill, await deploy(env, drill, active.before), symptomTimeout_ms);
@@ -108,10 +119,10 @@ export function runTrial(env: DrillEnvironment, { title, selection, plan }: Tria
       result.problem = (error as Error).message;
     }
     endPhase("proof");
-    const { problems, wasRestored } = await tearDown(env, active, plan.kind !== "shortcut" && result.problem === undefined, true);
-    await release(env);
+    const { problems, outcome } = await tearDown(env, active, { ...options, isTrial: true });
+    await release(env, active.before);
     endPhase("teardown");
-    if (wasRestored) result.restoredFor = problems.join(", ");
+    if (outcome === "restored") result.restoredFor = problems.join(", ");
     else if (problems.length > 0) result.problem ??= `the cluster isn't as before after cleanUp: ${problems.join(", ")}`;
     return result;
   });

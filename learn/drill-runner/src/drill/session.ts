@@ -29,27 +29,47 @@ import {
   viewOf,
 } from "@flotilla/drills";
 import { entryIn, Journal, journalsOf } from "@flotilla/lab-runner/core";
-import { ConsentError, DrillError } from "../errors.ts";
+import { DrillError } from "../errors.ts";
+import { MESSAGES } from "../messages.ts";
 import { describeCluster } from "./cluster.ts";
 import type { ActiveDrill, Before, DrillEnvironment, Selection } from "./environment.ts";
 import { grade } from "./grade.ts";
-import { causesNamed, checkSize, deploy, drillFor, inject, release, reserve, saveCluster, type TearDown, tearDown } from "./lifecycle.ts";
+import {
+  causesNamed,
+  checkSize,
+  deploy,
+  drillFor,
+  inject,
+  leaveNamespace,
+  type Notify,
+  release,
+  reserve,
+  saveCluster,
+  type TearDown,
+  tearDown,
+} from "./lifecycle.ts";
 import { DrillScripts, ScriptError } from "./scripts.ts";
 
 /** How long a check waits for the symptoms to disappear. The learner may have submitted while pods were still starting. */
 const SYMPTOM_TIMEOUT_MS = 15_000;
 
 type StartCommand = DrillCommand & { action: "start" };
+type Consents = Pick<StartCommand, "force" | "discard">;
 type Open = ActiveDrill & { phase: "open" };
 
 /** Each method that changes something holds the cluster's lock, and throws a DrillError if the learner can't do that now. */
 export class DrillSession {
   private readonly env: DrillEnvironment;
   private readonly onBusy: () => void;
+  private readonly notify: Notify;
 
-  /** @param onBusy called when a command has been accepted, and its slow part begins */
-  constructor(env: DrillEnvironment, onBusy = () => {}) {
+  /**
+   * @param onNotice gets plain text that the learner must see, such as how to undo a restore
+   * @param onBusy called when a command has been accepted, and its slow part begins
+   */
+  constructor(env: DrillEnvironment, onNotice: (text: string) => void, onBusy = () => {}) {
     this.env = env;
+    this.notify = (localize) => onNotice(localize(MESSAGES[env.lab.language]));
     this.onBusy = onBusy;
   }
 
@@ -77,41 +97,42 @@ export class DrillSession {
 
   start(command: StartCommand): Promise<void> {
     return this.exclusively(async (active) => {
-      const force = command.force === true;
-      if (active && this.isUnfinished(active) && !force) throw new ConsentError((messages) => messages.alreadyOpen);
-      await this.begin(await this.select(command), force);
+      if (active && this.isUnfinished(active)) throw new DrillError((messages) => messages.alreadyOpen);
+      await this.begin(await this.select(command), command);
     });
   }
 
-  next(force: boolean): Promise<void> {
+  next(consents: Consents): Promise<void> {
     return this.exclusively(async (active) => {
       if (active?.phase !== "finished") throw new DrillError((messages) => (active ? messages.alreadyOpen : messages.noDrill));
       const { exam, draw } = active;
       const attempt = this.attempt(active.journal);
       if (exam && examViewOf(exam, attempt, this.now()).result) throw new DrillError((messages) => messages.examOver);
-      if (exam) await this.resume(active, this.selectFromExam(advanceExam(exam, attempt, this.now())), force);
-      else await this.begin(await this.select({ action: "start", level: draw.level, topic: draw.topic }), force);
+      if (exam) await this.resume(active, this.selectFromExam(advanceExam(exam, attempt, this.now())), consents);
+      else await this.begin(await this.select({ action: "start", level: draw.level, topic: draw.topic }), consents);
     });
   }
 
   /** Sets the drill up again. An attempt at a cluster that is still broken continues, with its hints and its clock. */
-  reset(force: boolean): Promise<void> {
+  reset(consents: Consents): Promise<void> {
     return this.exclusively(async (active) => {
       if (!active) throw new DrillError((messages) => messages.noDrill);
       const { draw, causes, isChosen, exam, journal } = active;
       const state = journal === undefined ? "broken" : this.attempt(journal).progress.state;
       if (state === "repaired") throw new DrillError((messages) => messages.alreadyRepaired);
       if (state === "finished" && exam) throw new DrillError((messages) => messages.noSecondAttempt);
-      await this.resume(active, { draw, causes, isChosen, ...(exam && { exam }) }, force, state === "broken" ? journal : undefined);
+      await this.resume(active, { draw, causes, isChosen, ...(exam && { exam }) }, consents, state === "broken" ? journal : undefined);
     });
   }
 
   /** Resolves to undefined if there is no drill. */
-  stop(force: boolean): Promise<TearDown | undefined> {
+  stop({ discard = false }: Consents): Promise<TearDown | undefined> {
     return this.exclusively(async (active) => {
       if (!active) return undefined;
       this.onBusy();
-      return this.end(active, force);
+      const result = await tearDown(this.env, active, { discard, notify: this.notify });
+      await this.end(active, result);
+      return result;
     });
   }
 
@@ -194,6 +215,7 @@ export class DrillSession {
     // A check that began in time may have ended after the deadline, and a journal's times must not go backward.
     const last_ms = this.journal(active.journal).read().at(-1)?.at_ms ?? at_ms;
     if (attempt.progress.state !== "finished") this.record(active.journal, event, Math.max(at_ms, last_ms));
+    await leaveNamespace(this.env, active);
     // The recording that has the learner's actions is locked until the drill is finished.
     this.env.setActive({ ...active, phase: "finished", actions: [] });
     this.env.setActive({ ...active, phase: "finished", actions: await this.env.actions(attempt.started.at_ms) });
@@ -240,27 +262,29 @@ export class DrillSession {
   }
 
   /** Ends the active drill, if any, and sets up another. */
-  private async begin(selection: Selection, force: boolean): Promise<void> {
+  private async begin(selection: Selection, { force = false, discard = false }: Consents): Promise<void> {
     const { env } = this;
     await checkSize(env, selection);
     this.onBusy();
     const previous = env.active();
-    if (previous) await this.end(previous, force);
+    const result = previous && (await tearDown(env, previous, { discard, notify: this.notify }));
     // Whoever has accepted the risk for their objects isn't asked again for each drill.
     const hasConsented = force || (previous !== undefined && userObjectsOf(previous.before.inventory).length > 0);
-    const before = await saveCluster(env, hasConsented);
+    const before = await saveCluster(env, hasConsented, this.notify);
+    // Only now, so that a `next` that was refused can be repeated.
+    if (previous && result) await this.end(previous, result);
     try {
       await this.setUp(selection, before);
     } finally {
-      if (!env.active()) await release(env);
+      if (!env.active()) await release(env, before);
     }
   }
 
   /** Replaces the active drill without releasing it, so that it stays locked, and an interruption doesn't lose the attempt or the exam. */
-  private async resume(active: ActiveDrill, selection: Selection, force: boolean, journal?: string): Promise<void> {
+  private async resume(active: ActiveDrill, selection: Selection, { discard = false }: Consents, journal?: string): Promise<void> {
     this.onBusy();
     const since_ms = this.now();
-    await tearDown(this.env, active, this.isRepaired(active), force);
+    await tearDown(this.env, active, { discard, notify: this.notify });
     await this.setUp(selection, active.before, journal === undefined ? undefined : { journal, since_ms });
   }
 
@@ -283,16 +307,9 @@ export class DrillSession {
     env.setActive({ ...active, phase: "open", journal: reset?.journal ?? this.startJournal(selection), healthy, lastCheck: [] });
   }
 
-  private async end(active: ActiveDrill, force: boolean): Promise<TearDown> {
-    const result = await tearDown(this.env, active, this.isRepaired(active), force);
+  private async end(active: ActiveDrill, result: TearDown): Promise<void> {
     if (active.journal !== undefined && active.phase !== "finished") this.record(active.journal, { type: "gave-up" });
-    await release(this.env);
-    return result;
-  }
-
-  private isRepaired({ journal }: ActiveDrill): boolean {
-    const progress = journal === undefined ? undefined : this.attempt(journal).progress;
-    return progress?.state === "finished" ? progress.wasRepaired : progress?.state === "repaired";
+    await release(this.env, active.before, result);
   }
 
   /** Returns the path of the new journal. */

@@ -18,9 +18,13 @@ import { readDrillFiles } from "./drill-files.ts";
 import { flotillaProgram } from "./flotilla-program.ts";
 import { hostSnapshots } from "./snapshots.ts";
 
+const DEFAULT_CLUSTER = "flotilla";
+
 /** The drill environment of a real cluster. All state is in files, which several processes share. */
 export class HostDrillEnvironment implements DrillEnvironment {
   readonly lab: HostLabEnvironment<HostConfig>;
+  /** The command that runs the CLI for this cluster. */
+  readonly program: string;
   readonly snapshots: Snapshots;
   readonly scripts: DrillEnvironment["scripts"];
   private readonly control: Channel;
@@ -32,7 +36,8 @@ export class HostDrillEnvironment implements DrillEnvironment {
     this.lab = new HostLabEnvironment(deps, config);
     this.stateDir = config.stateDir;
     this.control = new Channel(`unix://${join(config.stateDir, "run/control.sock")}`, { clock });
-    this.snapshots = hostSnapshots(this.control);
+    this.program = config.cluster === DEFAULT_CLUSTER ? config.program : `${config.program} --name ${config.cluster}`;
+    this.snapshots = hostSnapshots(clock, this.control, this.program);
     this.scripts = drillShell({
       clock,
       random,

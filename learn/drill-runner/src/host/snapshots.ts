@@ -1,30 +1,45 @@
+import { type Clock, rfc3339 } from "@flotilla/base";
 import { type Channel, Code, RpcError } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
 import type { Snapshots } from "../drill/environment.ts";
+import { ConsentError } from "../errors.ts";
 
-/** Drills replace and delete the snapshot with this name, so it is one that no user would choose. */
-const NAME = "flotilla-drill.before";
 const RESTORE_TIMEOUT_MS = 300_000;
 
-export function hostSnapshots(control: Channel): Snapshots {
-  const remove = async () => {
-    const { snapshots } = await control.call(ControlService.listSnapshots, {});
-    if (snapshots.some(({ name }) => name === NAME)) await control.call(ControlService.removeSnapshot, { name: NAME });
-  };
+/** @param program the command that runs the CLI for this cluster */
+export function hostSnapshots(clock: Clock, control: Channel, program: string): Snapshots {
+  const list = () => control.call(ControlService.listSnapshots, {});
+
   return {
+    areSupported: async () => (await list()).supported,
+
     async save() {
-      await remove();
+      const name = `drill-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`;
       try {
-        for await (const _ of control.replies(ControlService.saveSnapshot, { name: NAME, skipExternalVolumes: false })); // the stream closes when it is done
-        return true;
+        // Neither a drill nor a restore touches the data of external volumes.
+        for await (const _ of control.replies(ControlService.saveSnapshot, { name, skipExternalVolumes: true })); // the stream closes when it is done
+        return { name };
       } catch (error) {
-        if (error instanceof RpcError && error.code === Code.INVALID_ARGUMENT) return false;
+        if (error instanceof RpcError && error.code === Code.FAILED_PRECONDITION) return { refusal: error.message };
         throw error;
       }
     },
-    async restore() {
-      for await (const _ of control.replies(ControlService.restoreSnapshot, { name: NAME, timeoutMs: RESTORE_TIMEOUT_MS })); // the stream closes when it is done
+
+    async restore(name, discard, onSaved) {
+      try {
+        const progress = control.replies(ControlService.restoreSnapshot, { name, discard, timeoutMs: RESTORE_TIMEOUT_MS });
+        for await (const { undoSnapshot } of progress) if (undoSnapshot) onSaved(undoSnapshot);
+      } catch (error) {
+        if (!(error instanceof RpcError) || error.code !== Code.ABORTED) throw error;
+        throw new ConsentError("discard", (messages) => messages.restoreDiscards(error.message), { cause: error });
+      }
     },
-    remove,
+
+    async remove(name) {
+      const { snapshots } = await list();
+      if (snapshots.some((each) => each.name === name)) await control.call(ControlService.removeSnapshot, { name });
+    },
+
+    formatRestoreCommand: (name) => `${program} snapshot restore ${name}`,
   };
 }

@@ -28,7 +28,8 @@ const SCREENS: Partial<Record<DrillCommand["action"], (view: DrillView, messages
 export async function runDrillCommand(env: DrillEnvironment, command: DrillCommand, terminal: Terminal): Promise<number> {
   const messages = MESSAGES[env.lab.language];
   const working = WORKING[command.action];
-  const session = new DrillSession(env, () => {
+  const printNotice = (text: string) => terminal.printErr(`${text}\n\n`);
+  const session = new DrillSession(env, printNotice, () => {
     if (working && !terminal.json) terminal.printErr(`${messages.working[working]}\n\n`);
   });
   const print = (json: unknown, text: string) => terminal.print(`${terminal.json ? JSON.stringify(json, null, 2) : text}\n`);
@@ -41,10 +42,11 @@ export async function runDrillCommand(env: DrillEnvironment, command: DrillComma
       return 0;
     }
     if (command.action === "stop") {
-      const result = await session.stop(command.force === true);
-      const changes = result && !result.wasRestored ? result.problems : [];
+      const result = await session.stop(command);
+      const restored = result?.outcome === "restored";
+      const changes = result && !restored ? result.problems : [];
       const stopped = changes.length === 0 ? messages.stopped : messages.stoppedWithChanges(changes.join(", "));
-      print({ stopped: result !== undefined, restored: result?.wasRestored === true, changes }, result ? stopped : messages.nothingToStop);
+      print({ stopped: result !== undefined, restored, changes }, result ? stopped : messages.nothingToStop);
       return 0;
     }
     await dispatch(session, command);

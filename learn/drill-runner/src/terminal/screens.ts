@@ -27,6 +27,7 @@ export function statusScreen(view: DrillView, messages: Messages): string[] {
         ...view.debrief.wrongChoices.map((title) => `✗ ${messages.wrongChoice(title)}`),
         `**${messages.actionsTitle}**`,
         ...actionsScreen(view.debrief.actions, view.started_ms, messages),
+        messages.leftNamespace(view.namespace),
         nextStepText(view, messages),
       ];
   }

@@ -29,6 +29,7 @@ export interface SaveSnapshotRequest {
 export interface RestoreSnapshotRequest {
   name: string;
   timeoutMs: number;
+  discard: boolean;
 }
 
 export interface ListSnapshotsRequest {
@@ -37,6 +38,7 @@ export interface ListSnapshotsRequest {
 export interface ListSnapshotsReply {
   snapshots: SnapshotInfo[];
   damaged: DamagedSnapshot[];
+  supported: boolean;
 }
 
 export interface DamagedSnapshot {
@@ -173,6 +175,7 @@ export interface Progress {
   message: string;
   state: Progress_State;
   elapsedMs: number;
+  undoSnapshot?: string | undefined;
 }
 
 export const Progress_State = { STARTED: 0, DONE: 1, FAILED: 2, INFO: 3 } as const;
@@ -790,7 +793,7 @@ export const SaveSnapshotRequest: MessageFns<SaveSnapshotRequest> = {
 };
 
 function createBaseRestoreSnapshotRequest(): RestoreSnapshotRequest {
-  return { name: "", timeoutMs: 0 };
+  return { name: "", timeoutMs: 0, discard: false };
 }
 
 export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
@@ -800,6 +803,9 @@ export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
     }
     if (message.timeoutMs !== 0) {
       writer.uint32(16).int64(message.timeoutMs);
+    }
+    if (message.discard !== false) {
+      writer.uint32(24).bool(message.discard);
     }
     return writer;
   },
@@ -833,6 +839,14 @@ export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
             message.timeoutMs = longToNumber(reader.int64());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.discard = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -852,6 +866,7 @@ export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
     const message = createBaseRestoreSnapshotRequest();
     message.name = object.name ?? "";
     message.timeoutMs = object.timeoutMs ?? 0;
+    message.discard = object.discard ?? false;
     return message;
   },
 };
@@ -900,7 +915,7 @@ export const ListSnapshotsRequest: MessageFns<ListSnapshotsRequest> = {
 };
 
 function createBaseListSnapshotsReply(): ListSnapshotsReply {
-  return { snapshots: [], damaged: [] };
+  return { snapshots: [], damaged: [], supported: false };
 }
 
 export const ListSnapshotsReply: MessageFns<ListSnapshotsReply> = {
@@ -910,6 +925,9 @@ export const ListSnapshotsReply: MessageFns<ListSnapshotsReply> = {
     }
     for (const v of message.damaged) {
       DamagedSnapshot.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.supported !== false) {
+      writer.uint32(24).bool(message.supported);
     }
     return writer;
   },
@@ -943,6 +961,14 @@ export const ListSnapshotsReply: MessageFns<ListSnapshotsReply> = {
             message.damaged.push(DamagedSnapshot.decode(reader, reader.uint32()));
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.supported = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -962,6 +988,7 @@ export const ListSnapshotsReply: MessageFns<ListSnapshotsReply> = {
     const message = createBaseListSnapshotsReply();
     message.snapshots = object.snapshots?.map((e) => SnapshotInfo.fromPartial(e)) || [];
     message.damaged = object.damaged?.map((e) => DamagedSnapshot.fromPartial(e)) || [];
+    message.supported = object.supported ?? false;
     return message;
   },
 };
@@ -2735,7 +2762,7 @@ export const StartRequest: MessageFns<StartRequest> = {
 };
 
 function createBaseProgress(): Progress {
-  return { step: "", message: "", state: 0, elapsedMs: 0 };
+  return { step: "", message: "", state: 0, elapsedMs: 0, undoSnapshot: undefined };
 }
 
 export const Progress: MessageFns<Progress> = {
@@ -2751,6 +2778,9 @@ export const Progress: MessageFns<Progress> = {
     }
     if (message.elapsedMs !== 0) {
       writer.uint32(32).int64(message.elapsedMs);
+    }
+    if (message.undoSnapshot !== undefined) {
+      writer.uint32(42).string(message.undoSnapshot);
     }
     return writer;
   },
@@ -2800,6 +2830,14 @@ export const Progress: MessageFns<Progress> = {
             message.elapsedMs = longToNumber(reader.int64());
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.undoSnapshot = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2821,6 +2859,7 @@ export const Progress: MessageFns<Progress> = {
     message.message = object.message ?? "";
     message.state = object.state ?? 0;
     message.elapsedMs = object.elapsedMs ?? 0;
+    message.undoSnapshot = object.undoSnapshot ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,138 @@
+import assert from "node:assert/strict";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
+import { silentLogger, untilAborted } from "@flotilla/base";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import { Steps } from "@flotilla/control";
+import { systemClock } from "@flotilla/process";
+import { NodeAgentService } from "@flotilla/rpc/node";
+import type { Cluster } from "../cluster/index.ts";
+import { initialSpec } from "../config/index.ts";
+import { verifyManifest, writeManifest } from "./archive/manifest.ts";
+import { importSnapshot } from "./clone.ts";
+import type { SnapshotDeps } from "./deps.ts";
+import { exportSnapshot } from "./export.ts";
+import { Restore } from "./restore.ts";
+import { SnapshotStore } from "./store.ts";
+
+const { signal } = new AbortController();
+const steps = new Steps(systemClock, () => {});
+
+function scratch(t: TestContext): string {
+  const dir = fs.mkdtempSync(join(tmpdir(), "flotilla-restore-"));
+  t.after(() => fs.rmSync(dir, { recursive: true }));
+  return dir;
+}
+
+/** Returns a real store with the snapshot "base", and a fake cluster that lists what is done to it in `events`. */
+async function setUp(t: TestContext) {
+  const dir = scratch(t);
+  fs.writeFileSync(join(dir, "snapshot-archive.mjs"), `import ${JSON.stringify(import.meta.resolve("./archive/main.ts"))};`);
+  const install = { node: process.execPath, dist: dir, path: "" };
+  const layout = clusterLayout(join(dir, "state"));
+  const spec = initialSpec({ name: "a", dockerEndpoint: "" }, { flags: [], controlPlanes: 1, workers: 0 }, "process");
+
+  const store = new SnapshotStore(layout.snapshots, install);
+  const volume = join(store.paths("base").node("cp1"), "var/lib/volumes/data");
+  await store.add("base", async (paths) => {
+    fs.mkdirSync(volume, { recursive: true });
+    fs.writeFileSync(join(volume, "file"), "precious");
+    fs.writeFileSync(paths.keys, "");
+    return { created_ms: 0, spec, down: [], chaos: false, images: { registered: [], pulled: [], docker: {} } };
+  });
+
+  const events: string[] = [];
+  const node = {
+    name: "cp1",
+    context: { layout, install, spec, node: spec.nodes[0] },
+    power: async () => events.push("power off"),
+    async stream(method: unknown, _request: unknown, released: AbortSignal, onReply: () => void) {
+      if (method !== NodeAgentService.freeze) return void events.push("copy");
+      events.push("freeze");
+      released.addEventListener("abort", () => events.push("thaw"));
+      onReply();
+      await untilAborted(released);
+    },
+  };
+  const state = { spec, desired: "running", down: [] };
+  const cluster = { layout, spec, state, all: () => [node], leader: async () => "cp1", save: () => events.push("commit") };
+  const etcd = { call: async () => ({ kvs: [] }) };
+  const deps = { clock: systemClock, log: silentLogger, layout, install, store, etcdClient: async () => etcd } as unknown as SnapshotDeps;
+
+  return { dir, deps, store, volume, etcd, events, open: () => Restore.open(deps, cluster as unknown as Cluster, "base", steps) };
+}
+
+test("a restore commits only after it has saved the cluster, which runs nothing in between", async (t) => {
+  const { store, etcd, events, open } = await setUp(t);
+  const restore = await open();
+  const onSaved = (name: string) => void events.push(`saved ${store.get(name).name.split("-")[0]}`);
+
+  const broken = t.mock.method(etcd, "call", () => Promise.reject(new Error("no quorum")));
+  await assert.rejects(restore.saveAndCommit(signal, onSaved), { name: "IrreversibleRestoreError", message: "no quorum" });
+  assert.deepEqual(events.splice(0), ["freeze", "thaw"]);
+
+  broken.mock.restore();
+  await restore.saveAndCommit(signal, onSaved);
+  assert.deepEqual(events, ["freeze", "copy", "saved undo", "commit", "power off", "thaw"]);
+});
+
+test("what is damaged is neither restored, exported nor imported", async (t) => {
+  const { dir, deps, volume, events, open } = await setUp(t);
+  const path = join(dir, "base.tar.zst");
+  await exportSnapshot(deps, "base", path, steps, signal);
+
+  const tar = zstdDecompressSync(fs.readFileSync(path));
+  tar.write("P", tar.indexOf("precious"));
+  fs.writeFileSync(path, zstdCompressSync(tar));
+  const importing = importSnapshot(deps, { path, allowHostAccess: false, canceled: signal }, { flags: [] }, () => assert.fail(), steps);
+  await assert.rejects(importing, /is damaged: ".*data\/file" has changed/);
+
+  fs.rmSync(volume, { recursive: true });
+  await assert.rejects(open(), /"base" is damaged: ".*volumes\/data" is missing/);
+  await assert.rejects(exportSnapshot(deps, "base", `${path}.2`, steps, signal), /"base" is damaged/);
+  assert.deepEqual(events, []);
+});
+
+test("snapshots with a damaged snapshot.json don't hide the others, and only the user removes them", async (t) => {
+  const { store } = await setUp(t);
+  const locate = (name: string) => join(store.paths(name).directory, "snapshot.json");
+  const names = ["edited", "empty", "missing"];
+  for (const name of names) fs.cpSync(store.paths("base").directory, store.paths(name).directory, { recursive: true });
+  fs.writeFileSync(locate("edited"), fs.readFileSync(locate("base"), "utf8").replace("cp1", "cp2"));
+  fs.writeFileSync(locate("empty"), "");
+  fs.rmSync(locate("missing"));
+
+  await store.removeGarbage();
+  const { snapshots, damaged } = store.list();
+  assert.deepEqual([snapshots.map(({ name }) => name), damaged.map(({ snapshot }) => snapshot)], [["base"], names]);
+
+  for (const name of names) await store.remove(name);
+  assert.deepEqual(store.list().damaged, []);
+});
+
+const DAMAGE: Record<string, [apply: (dir: string) => void, message: string]> = {
+  "other data": [(dir) => fs.writeFileSync(`${dir}/file`, "Data"), '"file" has changed'],
+  "a hole at the end": [(dir) => fs.truncateSync(`${dir}/file`, 2 ** 36), '"file" has changed'],
+  "another mode": [(dir) => fs.chmodSync(`${dir}/file`, 0o700), '"file" has changed'],
+  "swapped symlinks": [(dir) => fs.renameSync(`${dir}/link2`, `${dir}/link1`), '"link1" has changed'],
+  "a missing last file": [(dir) => fs.rmSync(`${dir}/link2`), '"link2" is missing'],
+  "an additional file": [(dir) => fs.mkdirSync(`${dir}/extra`), '"extra" is not in the manifest'],
+  "an empty manifest": [(dir) => fs.truncateSync(`${dir}/manifest.jsonl`), '"file" is not in the manifest'],
+  "a truncated manifest": [(dir) => fs.truncateSync(`${dir}/manifest.jsonl`, 9), '"manifest.jsonl" has an invalid line'],
+  "a missing manifest": [(dir) => fs.rmSync(`${dir}/manifest.jsonl`), '"manifest.jsonl" is missing'],
+};
+
+for (const [title, [apply, damage]] of Object.entries(DAMAGE)) {
+  test(`verification finds ${title}`, async (t) => {
+    const job = { directory: scratch(t), coversAttributes: true };
+    fs.writeFileSync(join(job.directory, "file"), "data");
+    for (const name of ["link1", "link2"]) fs.symlinkSync(`/${name}`, join(job.directory, name));
+    await writeManifest(job);
+
+    apply(job.directory);
+    assert.deepEqual(await verifyManifest(job), { damage });
+  });
+}
