@@ -32,8 +32,11 @@ const chunk = Buffer.alloc(CHUNK_BYTES);
 
 /** Adds a manifest to a directory. It appears when it is complete. */
 export async function writeManifest({ directory, coversAttributes }: ManifestJob): Promise<void> {
-  const lines = walk(directory).map((path) => `${formatLine(path, checksumFile(join(directory, path), coversAttributes))}\n`);
-  await pipeline(lines, createWriteStream(join(directory, PARTIAL_MANIFEST), { flush: true }));
+  function* lines() {
+    for (const path of walk(directory)) yield `${formatLine(path, checksumFile(join(directory, path), coversAttributes))}\n`;
+  }
+
+  await pipeline(lines(), createWriteStream(join(directory, PARTIAL_MANIFEST), { flush: true }));
   renameSync(join(directory, PARTIAL_MANIFEST), join(directory, MANIFEST));
 }
 

@@ -4,8 +4,8 @@ import { afterEach, before, describe, test } from "node:test";
 import { type DrillEnvironment, isLocked, planTrials, runDrillCommand, runTrial } from "@flotilla/drill-runner/core";
 import { type Catalog, type DrillCommand, type DrillView, readCatalog } from "@flotilla/drills";
 import { resultsOf, verifyDrills } from "@flotilla/lab-runner/core";
-import { labScripts } from "../../../learn/playground/src/labs/scripts.ts";
-import { DrillCluster } from "../../../learn/playground/src/testing/drill-cluster.ts";
+import { labScripts } from "../../learn/playground/src/labs/scripts.ts";
+import { DrillCluster } from "../../learn/playground/src/testing/drill-cluster.ts";
 
 const SIZE = { controlPlanes: 3, workers: 2, realNodes: false, nodeDisks: false };
 const file = (kind: string, name: string, spec: object) =>
