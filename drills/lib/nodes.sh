@@ -137,6 +137,7 @@ save_node_files() {
 }
 
 # restore_node_files NODES: reverts what a cause and the learner have changed in those files, and restarts the components that read them.
+# They may have the learner's own work, so it archives them first. A restore leaves /var/log alone, and no export has it.
 restore_node_files() {
   on_nodes "$1" '
     [ -f /run/.flotilla-state ] || exit 0
@@ -145,6 +146,15 @@ restore_node_files() {
     mkdir -m 700 $saved
     tar -xzpf /run/.flotilla-state -C $saved
     cd "$NODE_ROOT"
+    changed=
+    for path in etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml; do
+      if [ -e $path ] && ! diff -rq $saved/$path $path >/dev/null 2>&1; then changed="$changed $path"; fi
+    done
+    if [ -n "$changed" ]; then
+      undo=$(mktemp /var/log/drill-undo-XXXXXX.tar.gz)
+      tar -czf $undo $changed
+      echo "undo: $NODE_NAME $undo"
+    fi
     find etc/kubernetes etc/cni/net.d -depth | while read -r file; do [ -e "$saved/$file" ] || rm -rf "$file"; done
     # The controller manager exits at each outage of the API. Restarting the kubelet keeps its backoff from growing from drill to drill.
     if [ -e $saved/etc/kubernetes/manifests/kube-controller-manager.yaml ]; then stale="|kubelet"; else stale=; fi

@@ -88,7 +88,6 @@ function fakeSnapshots() {
       if (!discard) onSaved("undo");
     },
     remove: async (name) => void calls.push(`remove ${name}`),
-    formatRestoreCommand: (name) => `flotilla snapshot restore ${name}`,
   };
   return { calls, snapshots };
 }
@@ -181,6 +180,12 @@ describe("a learner", () => {
       await learner("kubectl delete namespace toy");
     });
   }
+
+  test("is told how to bring back the files that a script has reverted", async () => {
+    const env = envWith({ catalog: toyCatalog({ cleanUp: "echo undo: cp1 /var/log/a.tar.gz" }) });
+    await drill({ action: "start" }, { env });
+    assert.match((await drill({ action: "stop" }, { env, json: false })).text, /flotilla ssh cp1 'tar -xzf \/var\/log\/a.tar.gz/);
+  });
 
   test("is taken out of the drill's namespace when it is over", async () => {
     const current = async () => Object.values(await cluster.env.lab.namespaces());

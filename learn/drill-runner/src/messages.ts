@@ -62,6 +62,8 @@ const EN = {
 
   // Notices. All are plain text.
   noSnapshot: (reason: string) => `No snapshot was saved (${reason}). Scripts will revert the drill, but not your own changes.`,
+  filesReverted: (node: string, command: string) =>
+    `Reverted the configuration files of ${node}. Bring them back, with any cause that is still in them, with: ${command}`,
   restoring: "The scripts could not repair the cluster, so it needs the snapshot from before the drill.",
   undoSaved: (command: string) => `Saved what the restore replaces. Bring it back with: ${command}`,
   notRestored: (command: string) =>
@@ -156,6 +158,8 @@ const ES: Messages = {
   leftNamespace: (namespace) => `kubectl ya no usa el namespace del simulacro. Para probar una reparación, añade \`-n ${namespace}\`.`,
 
   noSnapshot: (reason) => `No se ha guardado ningún snapshot (${reason}). Los scripts revertirán el simulacro, pero no tus cambios.`,
+  filesReverted: (node, command) =>
+    `Se han revertido los archivos de configuración de ${node}. Recupéralos, con las causas que aún contengan, con: ${command}`,
   restoring: "Los scripts no han podido reparar el clúster, así que hace falta el snapshot anterior al simulacro.",
   undoSaved: (command) => `Se ha guardado lo que la restauración reemplaza. Recupéralo con: ${command}`,
   notRestored: (command) =>

@@ -41,7 +41,6 @@ export interface Snapshots {
    */
   restore(name: string, discard: boolean, onSaved: (name: string) => void): Promise<void>;
   remove(name: string): Promise<void>;
-  formatRestoreCommand(name: string): string;
 }
 
 /** Everything that drills need from a real cluster (`host/environment.ts`) or from the playground. */
@@ -54,6 +53,8 @@ export interface DrillEnvironment {
   setActive(drill: ActiveDrill | undefined): void;
   /** Returns what users have done to the cluster since then. */
   actions(since_ms: number): Promise<Action[]>;
+  /** The command that runs the CLI for this cluster. */
+  readonly program?: string;
   readonly snapshots: Snapshots | undefined;
   /** Whether each node has a disk of its own. */
   readonly nodeDisks?: boolean;

@@ -164,7 +164,7 @@ export async function tearDown(
   const { lab, snapshots } = env;
   const { inventory, snapshot } = active.before;
 
-  const { isHealthy, failures } = await revert(env, drillFor(env, active), snapshot?.clusterUid);
+  const { isHealthy, failures } = await revert(env, drillFor(env, active), snapshot?.clusterUid, notify);
   await leaveNamespace(env, active);
   const changes = isHealthy ? changedSince(inventory, await takeInventory(lab)) : [];
   const problems = [...failures, ...changes];
@@ -172,7 +172,7 @@ export async function tearDown(
   if (snapshots && snapshot && (isTrial ? problems.length > 0 : !isHealthy)) {
     notify((messages) => messages.restoring);
     await snapshots.restore(snapshot.name, discard, (undo) =>
-      notify((messages) => messages.undoSaved(snapshots.formatRestoreCommand(undo))),
+      notify((messages) => messages.undoSaved(formatCommand(env, `snapshot restore ${undo}`))),
     );
     return { problems, outcome: "restored" };
   }
@@ -180,15 +180,18 @@ export async function tearDown(
   const altered = changes.filter((key) => Object.hasOwn(inventory.objects, key));
   if (failures.length === 0 && altered.length === 0) return { problems, outcome: "reverted" };
 
-  if (snapshots && snapshot) notify((messages) => messages.notRestored(snapshots.formatRestoreCommand(snapshot.name)));
+  if (snapshot) notify((messages) => messages.notRestored(formatCommand(env, `snapshot restore ${snapshot.name}`)));
   return { problems, outcome: "changed" };
 }
+
+const formatCommand = ({ program = "flotilla" }: DrillEnvironment, args: string): string => `${program} ${args}`;
 
 /** Runs the `cleanUp` scripts and deletes the namespace. */
 async function revert(
   env: DrillEnvironment,
   drill: Drill,
   clusterUid: string | undefined,
+  notify: Notify,
 ): Promise<{ isHealthy: boolean; failures: string[] }> {
   const findDamage = () => awaitHealth(env.lab, HEALTH_TIMEOUT_MS, clusterUid);
 
@@ -199,7 +202,10 @@ async function revert(
   const scripts = new DrillScripts(env, drill);
   const failures: string[] = [];
   for (const fixture of [...drill.causes.toReversed(), ...drill.symptoms, drill.application]) {
-    const { passed, output } = await scripts.run(fixture, fixture.cleanUp);
+    const { passed, output, archives } = await scripts.run(fixture, fixture.cleanUp);
+    for (const { node, path } of archives) {
+      notify((messages) => messages.filesReverted(node, formatCommand(env, `ssh ${node} 'tar -xzf ${path} -C "$NODE_ROOT"'`)));
+    }
     if (!passed) failures.push(`cleanUp of ${fixture.name} failed:\n${output}`);
   }
 

@@ -21,6 +21,8 @@ export interface Outcome {
   passed: boolean;
   /** The tail of what it has printed. It is for authors, since it may give a cause away. */
   output: string;
+  /** The archives in which it has saved files before it replaced them. It announces each with the line "undo: NODE PATH". */
+  archives: { node: string; path: string }[];
 }
 
 /** A script of a drill has failed. */
@@ -31,6 +33,7 @@ export class ScriptError extends Error {
 const outcomeOf = ({ code, output, errors }: ScriptResult): Outcome => ({
   passed: code === 0,
   output: `${output}${errors}(exit code ${code})`.split("\n").slice(-OUTPUT_LINES_MAX).join("\n"),
+  archives: [...output.matchAll(/^undo: (\S+) (\S+)$/gm)].map(([, node = "", path = ""]) => ({ node, path })),
 });
 
 /** Runs the scripts of one drill. */
@@ -44,7 +47,7 @@ export class DrillScripts {
   }
 
   async run(owner: Bound<Fixture>, script: string, timeout_ms = SCRIPT_TIMEOUT_MS): Promise<Outcome> {
-    if (script === "") return { passed: true, output: "" };
+    if (script === "") return { passed: true, output: "", archives: [] };
     const { namespace, library } = this.drill;
     const scripts = this.env.scripts(namespace, owner.variables);
     return outcomeOf(await withTimeout(this.env.lab.deps.clock, timeout_ms, (signal) => scripts.run(`${library}\n${script}`, signal)));

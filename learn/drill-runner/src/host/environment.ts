@@ -23,7 +23,6 @@ const DEFAULT_CLUSTER = "flotilla";
 /** The drill environment of a real cluster. All state is in files, which several processes share. */
 export class HostDrillEnvironment implements DrillEnvironment {
   readonly lab: HostLabEnvironment<HostConfig>;
-  /** The command that runs the CLI for this cluster. */
   readonly program: string;
   readonly snapshots: Snapshots;
   readonly scripts: DrillEnvironment["scripts"];
@@ -37,7 +36,7 @@ export class HostDrillEnvironment implements DrillEnvironment {
     this.stateDir = config.stateDir;
     this.control = new Channel(`unix://${join(config.stateDir, "run/control.sock")}`, { clock });
     this.program = config.cluster === DEFAULT_CLUSTER ? config.program : `${config.program} --name ${config.cluster}`;
-    this.snapshots = hostSnapshots(clock, this.control, this.program);
+    this.snapshots = hostSnapshots(clock, this.control);
     this.scripts = drillShell({
       clock,
       random,

@@ -6,8 +6,7 @@ import { ConsentError } from "../errors.ts";
 
 const RESTORE_TIMEOUT_MS = 300_000;
 
-/** @param program the command that runs the CLI for this cluster */
-export function hostSnapshots(clock: Clock, control: Channel, program: string): Snapshots {
+export function hostSnapshots(clock: Clock, control: Channel): Snapshots {
   const list = () => control.call(ControlService.listSnapshots, {});
 
   return {
@@ -39,7 +38,5 @@ export function hostSnapshots(clock: Clock, control: Channel, program: string): 
       const { snapshots } = await list();
       if (snapshots.some((each) => each.name === name)) await control.call(ControlService.removeSnapshot, { name });
     },
-
-    formatRestoreCommand: (name) => `${program} snapshot restore ${name}`,
   };
 }
