@@ -24,7 +24,7 @@ const REPLACEABLE = ["cpuinfo", "diskstats", "loadavg", "meminfo", "net/dev", "s
 );
 
 /** Files that the kubelet manages for each container. The node has such files too, so a container may use those instead. */
-const MANAGED = ["/etc/hosts", "/dev/termination-log"];
+export const MANAGED = ["/etc/hosts", "/dev/termination-log"];
 
 /** Whether every mount maps a node path to itself, so that the container needs no separate rootfs. */
 export function isIdentity(mounts: Mount[]): boolean {
@@ -65,7 +65,8 @@ export function planVolumes(tree: readonly string[], mounts: readonly PlannedMou
       source: mount.hostPath,
       isFile: !source.isDirectory(),
       readonly: mount.readonly,
-      nodev: nodev && !source.isCharacterDevice() && !source.isBlockDevice(),
+      // A subPath may be a device file that another container has created in the volume.
+      nodev: nodev && (mount.noSymlinks === true || mount.image !== undefined || !(source.isCharacterDevice() || source.isBlockDevice())),
       inherited: mount.backingPath ? [] : mountFlags(mount.hostPath),
       noSymlinks: mount.noSymlinks ?? false,
       idMapped: mount.uidMappings.length > 0 || (mount.image !== undefined && mount.backingPath === mount.hostPath),

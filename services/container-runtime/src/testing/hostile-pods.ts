@@ -287,6 +287,13 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     prints: "refused",
   },
   {
+    name: "a subPath is a device file that another container has created",
+    before: ({ volume }) => execFileSync("mknod", [`${volume}/device`, "c", "1", "3"]),
+    container: ({ volume }) => ({ mounts: [mount(`${volume}/device`, "/device")], ...annotated(`${volume}/device`) }),
+    script: "{ echo x > /device; } 2>/dev/null || echo refused",
+    prints: "refused",
+  },
+  {
     name: "kubectl exec runs a program that the container has replaced",
     image: (root) => writeFileSync(`${root}/bin/tar`, "#!/bin/sh\necho I am $(hostname) and see $(ls / | wc -l) files", { mode: 0o755 }),
     exec: ["tar", "cf", "-", "/"],
