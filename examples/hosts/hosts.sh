@@ -10,13 +10,15 @@
 #   [berlin 10.61.1.2] ── 10.61.1.1 [router] 10.61.2.1 ── [madrid 10.61.2.2]
 #                                   10.61.3.1 ── 10.61.3.2 [router with NAT] 192.168.1.1 ── [rome 192.168.1.2]
 #
-# Each host has its own network, processes, hostname, /etc, /var/lib, /var/log and /run. Binaries are shared. HOSTS_DIR is the directory
-# for all of this.
+# Each host has its own network, processes, hostname, home directory, /etc, /var/lib, /var/log, /run and /tmp. This computer's other files
+# and its kernel settings are read-only there. HOSTS_DIR is the directory for all of this.
 set -eu
 dir=${HOSTS_DIR:-/var/lib/flotilla-hosts}
 case $dir in /*) ;; *) dir=$PWD/$dir ;; esac
 OWN="/etc /var/log /var/lib" # /var/lib comes last, because it may hide HOSTS_DIR
 MARKER=.flotilla-hosts
+HOST_HOME=/var/lib/root
+install=$(cd "$(dirname "$0")/../.." && pwd)
 
 # `down` deletes the directory, so it must be empty or have the marker that `up` writes.
 check_directory() {
@@ -92,6 +94,23 @@ table ip home {
 END
 )
 
+# Makes this computer's files and global sysctls read-only on a host. Its kubelet needs /sys and /dev. If Flotilla or the hosts are in
+# /tmp, that stays shared, because a private one would hide them.
+protect() { # NAME
+  case $dir:$install in /tmp/* | *:/tmp/*) tmp="--rbind /tmp" ;; *) tmp="-t tmpfs tmpfs" ;; esac
+  inside "$1" sh -es -- "$tmp" "$HOST_HOME" <<'END'
+mount -n $1 /tmp
+mkdir -p "$2"
+for path in /proc/sys /proc/sys/net /proc/sysrq-trigger; do [ ! -e $path ] || mount -n --bind $path $path; done
+mounts=$(findmnt --list --noheadings --output TARGET)
+printf '%s\n' "$mounts" | while read -r point; do
+  case $point/ in /proc/ | /proc/sys/net/* | /sys/* | /dev/* | /etc/* | /var/lib/* | /var/log/* | /run/* | /tmp/*) continue ;; esac
+  # Hidden mounts are listed too.
+  if mountpoint -q "$point"; then mount -n -o remount,bind,ro "$point"; fi
+done
+END
+}
+
 up() {
   name=$1
   runs "$name" && return
@@ -115,6 +134,7 @@ up() {
     mount --rbind cgroup /sys/fs/cgroup $mounts && mount -t tmpfs tmpfs /run && hostname $name &&
     echo $name >/etc/hostname && echo 127.0.0.1 localhost $name >/etc/hosts && ip link set lo up && touch ready &&
     while :; do sleep 2147483647 & wait; done" --mount --uts --pid --fork --kill-child --mount-proc
+  protect "$name" || { off "$name"; exit 1; }
   subnet=10.61.$number
   if [ -e "$dir/$name/nat" ]; then
     home ".home-$name" "lan$number" "$subnet"
@@ -185,8 +205,8 @@ case $command in
     runs "$name" || { echo "$name is not running; start it with: flotilla hosts up $name" >&2; exit 1; }
     [ $# -gt 0 ] || set -- env "PS1=$name# " sh
     # The command is `flotilla` on all hosts, also in what it prints.
-    PATH=$PATH:$(cd "$(dirname "$0")/../.." && pwd)
-    export FLOTILLA_COMMAND=flotilla
+    PATH=$PATH:$install
+    export FLOTILLA_COMMAND=flotilla HOME=$HOST_HOME
     inside "$name" sh -c 'cd "$0" 2>/dev/null || cd /; exec "$@"' "$PWD" "$@"
     ;;
   off) off "$1" ;;

@@ -59,7 +59,7 @@ export class Host {
   /** Runs a command on the host. */
   try(command: string, args: string[], options: RunOptions = {}): Promise<Result> {
     const inside = [`--target=${this.pid}`, "--mount", "--net", "--uts", "--pid", "--"];
-    return run("nsenter", [...inside, command, ...args], options);
+    return run("nsenter", [...inside, command, ...args], { ...options, env: { HOME: this.dir, ...options.env } });
   }
 
   async sh(script: string, options: RunOptions = {}): Promise<string> {

@@ -36,7 +36,9 @@ const CONTROLLERS = ["cpu", "cpuacct", "cpuset", "memory", "devices", "freezer",
 
 /** Starts what kubeadm expects on a host. Everything exits when the host is powered off. */
 export async function prepareUpstreamNode(host: Host): Promise<void> {
-  await host.sh(`rm -rf /etc/cni/net.d
+  // Upstream's kubelet exits unless it can set global sysctls, such as vm.overcommit_memory.
+  await host.sh(`mount -o remount,bind,rw /proc/sys
+rm -rf /etc/cni/net.d
 mkdir -p /etc/containerd /etc/cni/net.d /var/lib/kubelet /run/containerd
 cat > /etc/containerd/config.toml <<'END'
 version = 2

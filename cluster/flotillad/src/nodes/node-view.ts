@@ -6,10 +6,10 @@
 //
 // Whole directories are replaced, because a mount on /etc/kubernetes or /var/lib/etcd would need a mount point on the host. overlayfs
 // isn't used: it can't be mounted without root if the host has mounts in /etc, and flotillad writes to the node's directories from outside.
-// In a shell, all that is mounted from the host into these directories is read-only.
+// A shell also has the node's /tmp and /var/tmp, and everything that isn't the node's is read-only in it.
 // Each process makes its own mounts, and they disappear with it, so there is nothing to clean up or to restore.
 
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
+import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { shellQuote, unlessErrorCode } from "@flotilla/base";
 import { isWithin, KUBERNETES_DIRECTORIES, type NodeLayout } from "@flotilla/cluster-spec";
@@ -18,6 +18,14 @@ import { replaceFile } from "@flotilla/process";
 
 const PRIVATE_DIRECTORIES = ["/run", "/var/lib", "/var/log", "/opt", "/etc"];
 const LINKED_DIRECTORIES = ["/etc", "/opt"];
+const TEMPORARY_DIRECTORIES = ["/tmp", "/var/tmp"];
+/** In the node's directory. It isn't mounted at /root, where Flotilla and the user's tools may be. */
+export const SHELL_HOME = "/root";
+/** The directories of a node that only its shells use. */
+export const SHELL_DIRECTORIES = [SHELL_HOME, ...TEMPORARY_DIRECTORIES];
+/** The files in /proc that configure the host's kernel, and those among them that belong to the node's namespaces. */
+const KERNEL_SETTINGS = ["/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus"];
+const NODE_SYSCTLS = ["/proc/sys/net", "/proc/sys/kernel/hostname"];
 const HOST_MOUNT = "/run/host";
 /** Where a directory's mounts are assembled, while it still shows their sources. It exists on every host, and mount(8) doesn't need it. */
 const STAGE = "/proc/fs";
@@ -37,24 +45,61 @@ export interface NodeView {
 /**
  * Returns the command prefix that runs a user's command with the node's view, in the node's directory and with `bin` first in its PATH. It
  * must already be in the node's other namespaces. The PATH ends with the directories of nft and iptables, which Debian only gives to root.
+ * @param toolDirs directories of the host that stay visible even if they are in /tmp
  */
-export function shellCommand(view: NodeView, bin: string): string[] {
+export function shellCommand(view: NodeView, bin: string, toolDirs: readonly string[]): string[] {
   const { root, cri } = view.paths;
-  const fromHost = [...hostMounts(), ...sharedEntries(view)].map(shellQuote);
-  // mount(8) only has a recursive read-only option since util-linux 2.39. Hidden mounts are listed too, so errors are expected.
+  const visible = findEntries(TEMPORARY_DIRECTORIES, [...view.required, ...toolDirs]);
   const script = `set -e
-${fromHost.map((path) => `mount -n -o remount,bind,ro ${path}`).join("\n")}
-cat /proc/self/mountinfo | while read -r _ _ _ _ point _; do
-  case $point in *\\*) point=$(printf %b "$point") ;; esac
-  case $point in
-    ${shellQuote(root)} | ${shellQuote(root)}/*) ;;
-    ${fromHost.map((path) => `${path}/*`).join(" | ")}) mount -n -o remount,bind,ro "$point" 2>/dev/null || : ;;
-  esac
+${mountTemporaryDirectories(root, visible)}
+for path in ${[root, ...KERNEL_SETTINGS, ...NODE_SYSCTLS].map(shellQuote).join(" ")}; do
+  [ ! -e "$path" ] || mount -n --rbind "$path" "$path"
 done
+${remountReadOnly(root, [...hostMounts(), ...sharedEntries(view), ...visible])}
 cd ${shellQuote(root)}
 PATH=${shellQuote(bin)}:$PATH:/usr/sbin:/sbin exec "$@"`;
   return ["/bin/sh", join(cri, ENTER_NODE), "--", "/bin/sh", "-c", script, "sh"];
 }
+
+/** Returns the commands that mount the node's /tmp and /var/tmp. On a full disk that fails, and the shell has the host's, read-only. */
+function mountTemporaryDirectories(root: string, visible: readonly string[]): string {
+  const commands = TEMPORARY_DIRECTORIES.map((directory) => {
+    const inner = visible.filter((path) => isWithin(path, directory));
+    const mountPoints = [directory, ...inner].map((path) => shellQuote(root + path));
+    return `if [ -d ${directory} ] && mkdir -p ${mountPoints.join(" ")}; then
+  ${bind(root + directory, STAGE)}
+  ${inner.map((path) => `[ ! -d ${shellQuote(path)} ] || ${bind(path, STAGE + path.slice(directory.length))}`).join("\n")}
+  mount -n --move ${STAGE} ${directory}
+fi`;
+  });
+  return commands.join("\n");
+}
+
+/**
+ * Returns the commands that make all mounts read-only, except for the node's. mount(8) only has a recursive option for that since
+ * util-linux 2.39. Hidden mounts are listed too, so a failure only counts if the path is a writable mount point. The volumes of other
+ * nodes' pods are skipped, because there may be thousands.
+ * @param fromHost the host's directories inside the node's
+ */
+function remountReadOnly(root: string, fromHost: readonly string[]): string {
+  const match = (paths: readonly string[]) => paths.map((path) => `${shellQuote(path)}/*`).join(" | ");
+  return `mounts=$(cat /proc/self/mountinfo)
+printf '%s\\n' "$mounts" | while read -r _ _ _ _ point _; do
+  case $point in *\\\\*) point=$(printf %b "$(printf %s "$point" | sed 's/\\\\/&0/g')") ;; esac
+  case $point/ in
+    ${match([root])} | ${shellQuote(dirname(root))}/*/?*) continue ;;
+    ${match(fromHost)}) ;;
+    /proc/ | ${match([...PRIVATE_DIRECTORIES, ...NODE_SYSCTLS, "/dev/pts"])}) continue ;;
+    ${match(TEMPORARY_DIRECTORIES)}) if [ "$point" -ef ${shellQuote(root)}"$point" ]; then continue; fi ;;
+  esac
+  if ! error=$(mount -n --options-source=mtab -o remount,bind,ro "$point" 2>&1) && [ -w "$point" ] && mountpoint -q "$point"; then
+    echo "could not make the host's files read-only: $error" >&2
+    exit 1
+  fi
+done`;
+}
+
+const bind = (source: string, target: string): string => `mount -n --rbind ${shellQuote(source)} ${shellQuote(target)}`;
 
 /** Creates the mount points and symlinks in the node's directory, and the script that mounts it. Idempotent. */
 export function writeNodeView(view: NodeView): void {
@@ -62,7 +107,9 @@ export function writeNodeView(view: NodeView): void {
   const shared = sharedEntries(view);
   // An entry that was linked before Flotilla was installed in it needs a mount point now.
   for (const path of shared) if (lstatSync(root + path, { throwIfNoEntry: false })?.isSymbolicLink()) rmSync(root + path);
-  for (const directory of [...PRIVATE_DIRECTORIES, ...shared, ...hostMounts()]) mkdirSync(root + directory, { recursive: true });
+  for (const directory of [...PRIVATE_DIRECTORIES, ...SHELL_DIRECTORIES, ...shared, ...hostMounts()])
+    mkdirSync(root + directory, { recursive: true });
+  for (const directory of TEMPORARY_DIRECTORIES) chmodSync(root + directory, 0o1777);
   for (const directory of linkedDirectories()) linkHostEntries(root, directory);
   linkIfMissing("/usr", `${root}${HOST_MOUNT}/usr`); // for relative symlinks that leave the host's /etc
   writeIfChanged(join(cri, ENTER_NODE), enterScript(root, shared));
@@ -88,11 +135,16 @@ export const linkIfMissing = (target: string, path: string): void => void unless
 
 /** Returns the entries of the private directories that stay the host's, such as /var/lib/flotilla if the cluster's state is in there. */
 export function sharedEntries({ required, usesDocker }: NodeView): string[] {
-  const entries = required.flatMap((path) => {
-    const directory = PRIVATE_DIRECTORIES.find((each) => path !== each && isWithin(path, each));
+  return [...findEntries(PRIVATE_DIRECTORIES, required), ...(usesDocker && existsSync(DOCKER_LOGS) ? [DOCKER_LOGS] : [])];
+}
+
+/** Returns the entries of these directories that contain one of the paths. */
+function findEntries(directories: readonly string[], paths: readonly string[]): string[] {
+  const entries = paths.flatMap((path) => {
+    const directory = directories.find((each) => path !== each && isWithin(path, each));
     return directory && existsSync(path) ? [`${directory}/${path.slice(directory.length + 1).split("/")[0]}`] : [];
   });
-  return [...new Set([...entries, ...(usesDocker && existsSync(DOCKER_LOGS) ? [DOCKER_LOGS] : [])])];
+  return [...new Set(entries)];
 }
 
 const linkedDirectories = (): string[] => LINKED_DIRECTORIES.filter((directory) => existsSync(directory));
@@ -123,12 +175,9 @@ function linkHostEntries(root: string, directory: string): void {
  * directory first, before that hides them. Mounts of the host still arrive in the namespace, but none leaves it.
  */
 function enterScript(root: string, shared: readonly string[]): string {
-  const bind = (source: string, target: string) => `mount -n --rbind ${shellQuote(source)} ${shellQuote(target)}`;
   const fromHost = [
     ...linkedDirectories().map((source) => ({ source, target: HOST_MOUNT + source })),
     ...shared.map((source) => ({ source, target: source })),
-    // As a mount of its own, the node's directory stays writable when a shell protects the entry that contains it.
-    { source: root, target: root },
   ];
   const privateMounts = PRIVATE_DIRECTORIES.filter((directory) => existsSync(directory)).flatMap((directory) => {
     const inner = fromHost.filter(({ target }) => isWithin(target, directory));

@@ -7,7 +7,7 @@ import type { NodeShellReply } from "@flotilla/rpc/control";
 import type { Command } from "@flotilla/rpc/node";
 import { type NodeContext, viewOf } from "./components.ts";
 import { findBinary } from "./containerd.ts";
-import { shellCommand, writeIfChanged, writeNodeView } from "./node-view.ts";
+import { SHELL_HOME, shellCommand, writeIfChanged, writeNodeView } from "./node-view.ts";
 
 export const SHELL_TOOLS = ["systemctl", "journalctl", "etcdctl", "etcdutl", "crictl", "kubeadm"] as const;
 
@@ -17,8 +17,9 @@ const toolsDirectory = ({ layout, node }: NodeContext): string => join(layout.no
 export function shellEnvironment(context: NodeContext): Command {
   const { node, layout, install } = context;
   return {
-    argv: shellCommand(viewOf(context), toolsDirectory(context)),
+    argv: shellCommand(viewOf(context), toolsDirectory(context), install.path.split(":")),
     env: {
+      HOME: layout.node(node.name).root + SHELL_HOME,
       NODE_NAME: node.name,
       NODE_ROOT: layout.node(node.name).root,
       KUBECONFIG: adminKubeconfig(context),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -25,6 +25,28 @@ export function nodeShellSuite(cluster: TestCluster): void {
     assert.deepEqual(files.filter(existsSync), []);
     const missing = files.filter((file) => !existsSync(join(cluster.stateDir, cluster.name, "nodes/cp1", file)));
     assert.deepEqual(missing, []);
+  });
+
+  test("the host's files and global sysctls are read-only, and the node has its own HOME, /tmp and network sysctls", async () => {
+    const canary = join(cluster.home, "canary");
+    const state = join(cluster.stateDir, cluster.name);
+    const ofHost = ["/", "/usr/bin", "/dev", "/dev/shm", "/sys/kernel", "/proc/sys/vm/swappiness", "/proc/sysrq-trigger"];
+    writeFileSync(canary, "");
+
+    const writable = await on(
+      "worker1",
+      `rm -f ${canary} 2>/dev/null || :
+      for path in ${ofHost.join(" ")} ${state}/pki/cas.json ${state}/nodes/cp1/etc; do if [ -w $path ]; then echo $path; fi; done
+      touch "$HOME/file" /tmp/${unique}.file /var/tmp/${unique}.file
+      echo 1 >/proc/sys/net/ipv4/ip_forward
+      mount -t tmpfs tmpfs /mnt
+      touch /mnt/file`,
+    );
+
+    assert.equal(writable, "");
+    assert.ok(existsSync(canary));
+    for (const file of ["root/file", `tmp/${unique}.file`, `var/tmp/${unique}.file`])
+      assert.ok(existsSync(join(state, "nodes/worker1", file)), file);
   });
 
   test("etcdctl and etcdutl back up and restore etcd, and crictl finds its container", async () => {
