@@ -19,6 +19,7 @@ const paths: NodeLayout = {
   etcdData: "/var/lib/etcd",
   kubelet: KUBELET,
   cri: `${STATE}/cri`,
+  volumes: `${STATE}/volumes`,
   podLogs: "/var/log/pods",
   logs: "/var/log/flotilla",
   run: RUN,

@@ -50,7 +50,7 @@ export const COMPONENTS: Record<ComponentName, Component> = {
     field: "kubelet",
     owned: {
       ...owned(ADDRESS, "hostname-override", "node-ip", "port", "container-runtime-endpoint"),
-      ...owned(DIRECTORY, "root-dir", "pod-manifest-path", "pod-logs-dir", "cni-conf-dir"),
+      ...owned(DIRECTORY, "root-dir", "pod-manifest-path", "pod-logs-dir", "confine-volumes-to", "cni-conf-dir"),
       ...owned(ACCESS, "kubeconfig"),
       ...owned("set extraMounts of a node in a cluster file instead", "host-path-mounts", "read-only-host-paths"),
     },

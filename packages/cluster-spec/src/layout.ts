@@ -59,6 +59,8 @@ export interface NodeLayout {
   etcdData: string;
   kubelet: string;
   cri: string;
+  /** Has a directory for each volume of the default StorageClass. */
+  volumes: string;
   podLogs: string;
   logs: string;
   run: string;
@@ -127,6 +129,7 @@ export function nodeLayout(root: string): NodeLayout {
     etcdData: join(root, "var/lib/etcd"),
     kubelet: join(root, "var/lib/kubelet"),
     cri: join(root, "var/lib/cri"),
+    volumes: join(root, "var/lib/volumes"),
     podLogs: join(root, "var/log/pods"),
     logs: join(root, "var/log"),
     run: join(root, "run"),

@@ -45,6 +45,8 @@ export interface ClusterSpec {
    * disk image, as with "disk". This is decided when the cluster is created.
    */
   nodeStorage?: { kind: "disk" } | { kind: "volumes" | "directory"; reason: string };
+  /** Set for the clone of an untrusted file. Its kubelets and runtimes then keep pods away from the host. It never changes. */
+  deniesHostAccess?: true;
   /** Why Docker's containers run outside the cgroups of their nodes, if they do. */
   dockerCgroupProblem?: string;
   /** Undefined if the cluster uses Flotilla's etcd. */

@@ -44,6 +44,7 @@ async function createHandler(
 ): Promise<Backend> {
   if (handler === "process") return createProcessBackend(deps, config);
   if (handler !== "docker") throw criErrors.unknownHandler(handler, ["process", "docker"]);
+  if (config.hostAccessPolicy) throw criErrors.invalid("the handler docker can't enforce --host-access-policy");
   // Loaded lazily, so that nodes without Docker don't pay for the client's memory.
   const { createDockerBackend } = await import("./docker/backend.ts");
   return createDockerBackend(deps, config);

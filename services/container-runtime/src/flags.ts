@@ -66,6 +66,11 @@ export const FLAGS = {
     default: "",
     help: "file of the PID namespace for containers of the handler process; by default they are in that of this process",
   },
+  "host-access-policy": {
+    type: "string",
+    default: "",
+    help: "JSON file that lists the only access to the host that pods from the API get; empty: they get what they request",
+  },
   "docker-endpoint": { type: "string", default: "unix:///var/run/docker.sock", help: "where the Docker daemon listens" },
   labels: { type: "map", default: {}, help: "labels on every Docker container; they identify this node's containers" },
   "pod-sandbox-image": {

@@ -17,6 +17,7 @@ await runMain("flotilla-container-runtime", SUMMARY, FLAGS, (flags, deps) =>
     cgroupParent: flags["cgroup-parent"],
     snapshotter: flags.snapshotter,
     pidNamespace: flags["pid-namespace"],
+    hostAccessPolicy: flags["host-access-policy"],
     handlers: flags.handlers,
     defaultHandler: flags["default-handler"],
     dockerEndpoint: flags["docker-endpoint"],

@@ -31,6 +31,11 @@ const FLAGS = {
     help: "upstream nameservers for external names, host or host:port; default: those of --resolv-conf",
   },
   "resolv-conf": { type: "string", default: "/etc/resolv.conf", help: "file that lists the upstream nameservers" },
+  "corefile-local-files": {
+    type: "bool",
+    default: true,
+    help: "let the Corefile read files other than /etc/hosts and those in its ConfigMap",
+  },
   "health-port": { type: "int", default: 8080, help: "port of /health; 0: none" },
   "ready-port": { type: "int", default: 8181, help: "port of /ready; 0: none" },
   "metrics-port": { type: "int", default: 9153, help: "port of /metrics; 0: none" },
@@ -50,7 +55,11 @@ await runMain("dns", "Serves DNS for the cluster's Services and pods, and forwar
   const addresses = [...new Set(flags["bind-address"])];
   const upstreams = flags.upstream.length > 0 ? flags.upstream.map(withPort) : systemServers(flags["resolv-conf"], addresses);
   const config = { domain: flags.domain, ttl_seconds: flags.ttl, upstreams };
-  const dns = createDns({ ...deps, informers, metrics, exchange: createExchange(clock), readFile }, config);
+  const readForCorefile = (path: string) => {
+    if (flags["corefile-local-files"] || path === "/etc/hosts") return readFile(path);
+    throw new Error(`${path} is not in the ConfigMap, and --corefile-local-files is off`);
+  };
+  const dns = createDns({ ...deps, informers, metrics, exchange: createExchange(clock), readFile: readForCorefile }, config);
   const configMaps = factory.informer(ConfigMaps, { namespace: "kube-system", fieldSelector: "metadata.name=coredns" });
   watchCorefile({ log, metrics, configMaps, events: createEventRecorder({ ...deps, client }, { component: "kube-dns" }) }, dns);
   const stopped = new AbortController();

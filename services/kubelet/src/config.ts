@@ -20,6 +20,8 @@ export interface KubeletConfig {
   hostPathMounts: Record<string, string>;
   /** The keys of `hostPathMounts` that are read-only. */
   readOnlyHostPaths: readonly string[];
+  /** If set, pods from the API get no storage of the host, except for PersistentVolumes that are subdirectories of this one. */
+  confineVolumesTo?: string;
   /** Whether secret, downwardAPI and projected volumes get a tmpfs. */
   secretsInMemory: boolean;
   /** A manifest, or a directory with manifests. "" means that there are no static pods. */

@@ -29,6 +29,11 @@ export const KUBELET_FLAGS = {
     help: "node paths that map to other paths on its host, e.g. /data=/home/me/data; for hostPath volumes and the paths in --config",
   },
   "read-only-host-paths": { type: "list", default: [], help: "those of --host-path-mounts that are read-only, by their node paths" },
+  "confine-volumes-to": {
+    type: "string",
+    default: "",
+    help: "refuse hostPath, local, NFS and CSI volumes of pods from the API, except PersistentVolumes that are subdirectories of this one",
+  },
   "mount-subpaths": {
     type: "bool",
     default: true,

@@ -148,6 +148,9 @@ export class Daemon {
         if (source && source.path !== this.current?.state.clonedFrom) {
           throw new SpecError(`cluster "${config.name}" exists; give the clone another --name`);
         }
+        if (source?.allowHostAccess && this.current?.spec.deniesHostAccess) {
+          throw new SpecError(`cluster "${config.name}" was cloned without --allow-host-access; remove it first, or use another --name`);
+        }
         if (source) steps.info("The cluster exists, so it keeps its data");
         const requested = this.deps.driver.kind === "containers" ? forContainers(parsed, this.current) : parsed;
         const toRemove = this.current
@@ -292,6 +295,9 @@ export class Daemon {
   /** Starts the Chaos Mesh controller. From then on it runs whenever the cluster does. */
   installChaos(): void {
     const cluster = this.cluster();
+    if (cluster.spec.deniesHostAccess) {
+      throw new UsageError("this clone denies access to its host, where the Chaos Mesh controller runs; clone it with --allow-host-access");
+    }
     cluster.state.chaos = true;
     cluster.save();
     if (cluster.state.desired === "running") this.faults.controller.start();
@@ -377,7 +383,14 @@ export class Daemon {
     const deadline_ms = clock.monotonic() + timeout_ms;
     try {
       await this.bringUp([], [], timeout_ms, steps, signal);
-      await waitForPods({ ...this.deps, client: this.cluster().apiClient(), signal }, readyPods(restore.keys, down), steps, deadline_ms);
+      const cluster = this.cluster();
+      const { deniesHostAccess = false } = cluster.spec;
+      await waitForPods(
+        { ...this.deps, client: cluster.apiClient(), signal, deniesHostAccess },
+        readyPods(restore.keys, down),
+        steps,
+        deadline_ms,
+      );
     } catch (error) {
       throw new Error(`snapshot "${name}" is restored, but the cluster isn't ready: ${errorMessage(error)}`, { cause: error });
     }

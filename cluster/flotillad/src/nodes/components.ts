@@ -91,6 +91,9 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
  */
 const IMAGE_GC_FLAGS = ["--image-gc-high-threshold=95", "--image-gc-low-threshold=90"];
 
+/** It is outside the node's directory, so no snapshot can replace it. */
+export const hostAccessPolicyFile = ({ layout, node }: NodeContext): string => join(layout.run, "host-access", `${node.name}.json`);
+
 function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
   const args = [
     `--listen=unix://${paths.criSocket}`,
@@ -103,6 +106,7 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
     `--registries-config=${context.layout.registriesFile}`,
     `--docker-config=${context.registries.dockerConfig}`,
     `--registry-dial-socket=${context.layout.registrySocket}`,
+    ...(context.spec.deniesHostAccess ? [`--host-access-policy=${hostAccessPolicyFile(context)}`] : []),
     ...IMAGE_GC_FLAGS,
   ];
   if (context.spec.runtime !== "docker") return args;
@@ -192,6 +196,7 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
     `--host-path-mounts=${mounts.join(",")}`,
     ...(node.readOnlyMounts ? [`--read-only-host-paths=${node.readOnlyMounts.join(",")}`] : []),
+    ...(spec.deniesHostAccess ? [`--confine-volumes-to=${paths.volumes}`] : []),
     `--mount-subpaths=${needsSubPathMounts(context)}`,
     // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token volume would then be empty.
     `--secrets-in-memory=${spec.runtime !== "docker"}`,

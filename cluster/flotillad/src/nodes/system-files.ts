@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
-import { type NodeContext, viewOf } from "./components.ts";
+import { createHostAccessPolicy } from "@flotilla/cluster-spec/addons/index.ts";
+import { hostAccessPolicyFile, type NodeContext, viewOf } from "./components.ts";
 import { containerdPaths } from "./containerd.ts";
 import { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
 import { linkIfMissing, writeIfChanged, writeNodeView } from "./node-view.ts";
@@ -16,6 +17,9 @@ export function writeSystemFiles(context: NodeContext): void {
   const { root } = paths;
   const create = (path: string, text: string) => existsSync(root + path) || writeIfChanged(root + path, text);
   writeNodeView(viewOf(context));
+  if (spec.deniesHostAccess) {
+    writeIfChanged(hostAccessPolicyFile(context), JSON.stringify(createHostAccessPolicy(spec, layout, context.install, node.name)));
+  }
   for (const directory of ["var/log/containers", "run/containerd"]) mkdirSync(join(root, directory), { recursive: true });
   const socket = spec.runtime === "containerd" ? containerdPaths(paths).socket : paths.criSocket;
   linkIfMissing(relative(join(root, "run/containerd"), socket), root + CRI_SOCKET);

@@ -12,6 +12,7 @@ import {
   SpecError,
   workersOf,
 } from "@flotilla/cluster-spec";
+import { isComponentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { removeTree } from "@flotilla/process";
@@ -22,7 +23,7 @@ import { clonedKeys } from "./cloned-keys.ts";
 import type { SnapshotDeps } from "./deps.ts";
 import { ETCD_BYTES_MAX } from "./etcd.ts";
 import { type ExportFile, parseExportFile } from "./export-file.ts";
-import { clusterHostAccess, objectHostAccess } from "./host-access.ts";
+import { clusterHostAccess } from "./host-access.ts";
 import { requireReadable } from "./objects.ts";
 import { runUnpack, runVerify } from "./run-archive.ts";
 import { usableSpace_bytes } from "./space.ts";
@@ -71,19 +72,25 @@ export async function importSnapshot(
       throw new UsageError(`${directory} is a snapshot of an earlier cluster; move it away, or give the clone another --name`);
     }
     const { ca } = loadCas(layout, { now_ms: clock.now(), random });
-    const relocate = (hasDisks: boolean) => clonedKeys(keys, { from: exported.origin.state, to: layout.state, ca: ca.cert, hasDisks });
-    const reasons = allowHostAccess ? [] : [...clusterHostAccess(file), ...fileAccess, ...objectHostAccess(relocate(true), layout.state)];
+    const reasons = allowHostAccess ? [] : [...clusterHostAccess(file), ...fileAccess];
     if (reasons.length > 0) throw new UsageError(hostAccessMessage(path, reasons));
-    const spec = await plan(cloneRequest(requested, parseClusterFile(exported.cluster, "/"), deps.driver.kind === "containers"));
+    const planned = await plan(cloneRequest(requested, parseClusterFile(exported.cluster, "/"), deps.driver.kind === "containers"));
+    const spec = allowHostAccess ? planned : denyHostAccess(planned);
+    const chaos = allowHostAccess && exported.chaos;
+    if (!allowHostAccess) steps.info("Without --allow-host-access, pods can't access this host, and claims have no size limit");
+    if (exported.chaos && !chaos) steps.info("Warning: the snapshot's Chaos Mesh controller stays off, because it would run on this host");
+
+    const hasDisks = allowHostAccess && spec.nodeStorage?.kind === "disk";
+    const relocated = clonedKeys(keys, { from: exported.origin.state, to: layout.state, ca: ca.cert, hasDisks });
     return await store.add(exported.name, async (paths) => {
       renameSync(unpacked.directory, paths.directory);
-      writeFileSync(paths.keys, formatKeyLines(relocate(spec.nodeStorage?.kind === "disk")));
+      writeFileSync(paths.keys, formatKeyLines(relocated));
       for (const { name } of spec.nodes) {
         mkdirSync(paths.node(name), { recursive: true });
         relocateConfigFiles(paths.node(name), relocator(exported, spec, layout.state));
       }
       const registered = exported.images.map((image, index) => ({ image: { ...image, rootfs: paths.image(index) }, isCopied: true }));
-      return { created_ms: exported.created_ms, spec, down: [], chaos: exported.chaos, images: { registered, pulled: [], docker: {} } };
+      return { created_ms: exported.created_ms, spec, down: [], chaos, images: { registered, pulled: [], docker: {} } };
     });
   } finally {
     await removeTree(unpacked.directory);
@@ -95,13 +102,17 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
   mkdirSync(target, { recursive: true, mode: 0o700 });
   // The nodes get a second copy, and base64 makes etcd's keys a third larger.
   const limits = { bytes_max: Math.max(0, usableSpace_bytes(target) / 2), entries_max: ENTRIES_MAX, keys_bytes_max: 1.5 * ETCD_BYTES_MAX };
-  const { nodeFiles, diskImages } = await runUnpack(install, { input, target, ...limits }, canceled);
+  const { nodeFiles } = await runUnpack(install, { input, target, ...limits }, canceled);
   const { damage } = await runVerify(install, { directory: target, coversAttributes: false }, canceled);
   if (damage) throw new Error(`it is damaged: ${damage}`);
   rmSync(join(target, MANIFEST));
   const exported = parseExportFile(readFileSync(join(target, DESCRIPTION), "utf8"));
   const keys = parseKeyLines(readFileSync(paths.keys));
   requireReadable(keys);
+  // Loaded lazily, because nothing else in flotillad needs the validation of all kinds.
+  (await import("./validate-objects.ts")).validateObjects(keys);
+  const reserved = exported.images.find(({ name }) => isComponentImage(name));
+  if (reserved) throw new Error(`its image ${reserved.name} would replace a component of the cluster`);
   const missing = exported.images.find((_, index) => !existsSync(paths.image(index)));
   if (missing) throw new Error(`it lacks the image ${missing.name}`);
   // Whether the mounts exist isn't checked until the file is trusted.
@@ -120,11 +131,14 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
   ) {
     throw new Error("its cluster has settings that no export has");
   }
-  const fileAccess = [
-    ...nodeFiles.map((each) => `${each}: a file outside of the volumes`),
-    ...diskImages.map((each) => `${each}: a file that the host's kernel may mount`),
-  ];
+  const fileAccess = nodeFiles.map((each) => `${each}: a file outside of the volumes`);
   return { exported, file, keys, fileAccess };
+}
+
+function denyHostAccess(spec: ClusterSpec): ClusterSpec {
+  const denied: ClusterSpec = { ...spec, deniesHostAccess: true };
+  if (spec.nodeStorage?.kind === "volumes") denied.nodeStorage = { kind: "directory", reason: "it was cloned without --allow-host-access" };
+  return denied;
 }
 
 /** Keeps a file's text from controlling the terminal. */

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { clusterLayout, defaultNodes, parseClusterFile } from "@flotilla/cluster-spec";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { clonedKeys } from "./cloned-keys.ts";
-import { clusterHostAccess, objectHostAccess } from "./host-access.ts";
+import { clusterHostAccess } from "./host-access.ts";
 import { imageNames } from "./images.ts";
 import { objectOf, pathOf, requireReadable } from "./objects.ts";
 import { readyPods, restoredKeys } from "./restored-keys.ts";
@@ -63,8 +63,12 @@ test("volumes are found on their nodes, and those elsewhere are external", () =>
   const layout = clusterLayout("/old");
   assert.deepEqual(externalVolumes(keys, layout, nodes, new Set(["hollow-1"])), ["host", "mounted", "escaping", "nfs"]);
   assert.deepEqual(
-    nodes.map((node) => volumeImages(keys, layout, node).map(({ directory, sizeBytes }) => `${directory} ${sizeBytes}`)),
+    nodes.map((node) => volumeImages(keys, layout, {}, node).map(({ directory, sizeBytes }) => `${directory} ${sizeBytes}`)),
     [["var/lib/volumes/a 1048576", "var/lib/db 1048576"], ["var/lib/db 1048576"]],
+  );
+  assert.deepEqual(
+    nodes.flatMap((node) => volumeImages(keys, layout, { deniesHostAccess: true }, node)),
+    [],
   );
 });
 
@@ -94,35 +98,6 @@ test("a clone has its own volumes and CA, and installs the addons that the origi
   assert.equal(cloned.length, 4);
   assert.deepEqual([record?.data, ca?.data, token?.data], [{ "Deployment.ingress": "{}" }, { "ca.crt": "new" }, undefined]);
   assert.deepEqual([moved?.spec?.hostPath, moved?.metadata.annotations], [{ path: "/new/nodes/cp1/var/lib/volumes/a" }, {}]);
-});
-
-test("objects that reach the host are reported, and ordinary ones aren't", () => {
-  const harmless = [
-    key("persistentvolumes/own", volume(OWN)),
-    key("pods/default/a", pod({ hostNetwork: true }, { securityContext: { capabilities: { add: ["NET_ADMIN"] } } })),
-  ];
-  const hostile = [
-    key("persistentvolumes/twin", volume(OWN)),
-    key("persistentvolumes/up", volume("/old/nodes/cp1/var/lib/volumes/..")),
-    key("persistentvolumes/inside", volume(`${OWN}/symlink`)),
-    key("persistentvolumes/options", volume(`${OWN}2`, { mountOptions: ["bind"] })),
-    key("persistentvolumes/local", { spec: { local: { path: "/" } } }),
-    key("storageclasses/root", { parameters: { nodePath: "/root" } }),
-    key("deployments/default/mount", { spec: { template: pod({ volumes: [{ hostPath: { path: "/home" } }] }) } }),
-    key("pods/default/privileged", pod({ initContainers: [{ securityContext: { privileged: true } }] })),
-    key("pods/default/admin", pod({}, { securityContext: { capabilities: { add: ["SYS_ADMIN"] } } })),
-    key("pods/default/decoy", { containers: [], ...pod({ hostPID: true }) }),
-    key("pods/default/init-only", { spec: { initContainers: [{ securityContext: { privileged: true } }] } }),
-    key("pods/default/uid", { metadata: { uid: "../../../etc" }, ...pod({}) }),
-    key("pods/default/volume", pod({ volumes: [{ name: "../../../etc", emptyDir: {} }] })),
-    key("pods/default/pid", pod({ hostPID: true })),
-    key("pods/kube-system/root", pod({}, { image: "docker.io/flotilla/etcd:v0.1.0" })),
-  ];
-  const found = objectHostAccess([...harmless, ...hostile], "/old");
-  assert.deepEqual(
-    found.map((reason) => reason.split(":")[0]),
-    hostile.map(pathOf),
-  );
 });
 
 test("a cluster's mounts and flags are reported", () => {

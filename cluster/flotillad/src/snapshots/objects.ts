@@ -38,9 +38,10 @@ export function editObjects<T = KubeObject>(keys: readonly KeyLine[], prefix: st
   });
 }
 
+export const isEncrypted = ({ value }: KeyLine): boolean => value.toString("latin1", 0, ENCRYPTED.length) === ENCRYPTED;
+
 /** @throws UsageError if the objects that tell what a snapshot consists of can't be read */
 export function requireReadable(keys: readonly KeyLine[]): void {
-  const isEncrypted = (line: KeyLine) => line.value.toString("latin1", 0, ENCRYPTED.length) === ENCRYPTED;
   const found = keys.find((line) => /^(pods|persistentvolumes)\//.test(pathOf(line)) && isEncrypted(line));
   if (found) throw new UsageError(`snapshots need to read ${pathOf(found).split("/")[0]}, which this cluster encrypts at rest`);
 }

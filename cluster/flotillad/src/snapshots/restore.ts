@@ -36,7 +36,7 @@ function isSameNode(current: ClusterSpec, saved: ClusterSpec, node: NodeSpec): b
 }
 
 /**
- * Returns the spec after a restore. The cluster's host ports are kept. Pure.
+ * Returns the spec after a restore. The cluster's host ports are kept, and it never gains access to the host. Pure.
  * @param keepsNodes whether nodes are containers. Those that the snapshot doesn't have then stay, without data
  */
 export function restoredSpec(current: ClusterSpec, saved: ClusterSpec, keepsNodes: boolean): ClusterSpec {
@@ -47,6 +47,7 @@ export function restoredSpec(current: ClusterSpec, saved: ClusterSpec, keepsNode
     nodes: [...saved.nodes, ...added],
     apiPort: current.apiPort,
     servicesPort: current.servicesPort,
+    ...(current.deniesHostAccess && { deniesHostAccess: true }),
   };
 }
 
@@ -183,7 +184,7 @@ export class Restore {
       await onAllNodes(nodes, canceled, async (handle, signal) => {
         const node = snapshot.spec.nodes.find(({ name }) => name === handle.name) ?? handle.context.node;
         const source = store.paths(snapshot.name).node(node.name);
-        await handle.stream(Agent.stageFiles, { source, volumes: volumeImages(this.keys, layout, node) }, signal);
+        await handle.stream(Agent.stageFiles, { source, volumes: volumeImages(this.keys, layout, snapshot.spec, node) }, signal);
         if (node.role === "control-plane")
           await writeMember(install, snapshot.spec, node, keysFile, join(layout.node(node.name).root, STAGING));
       });

@@ -122,7 +122,7 @@ async function copyState(
     );
   }
   await onAllNodes(cluster.all(), signal, (node, signal) => {
-    const volumes = volumeImages(keys, layout, node.context.node);
+    const volumes = volumeImages(keys, layout, node.context.spec, node.context.node);
     return node.stream(Agent.saveFiles, { destination: paths.node(node.name), files: savedFiles(node.context), volumes }, signal);
   });
   return keys;

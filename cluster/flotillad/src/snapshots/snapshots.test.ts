@@ -164,4 +164,5 @@ test("a restore keeps the host's ports, and under Compose the containers that we
   const summary = ({ nodes, apiPort, failover }: ClusterSpec) => [nodes.length, apiPort, failover];
   assert.deepEqual(summary(restoredSpec(current, saved, false)), [2, 2, "default"]);
   assert.deepEqual(summary(restoredSpec(current, saved, true)), [3, 2, "default"]);
+  assert.equal(restoredSpec({ ...current, deniesHostAccess: true }, saved, false).deniesHostAccess, true);
 });

@@ -1,6 +1,6 @@
 import { join, relative, resolve } from "node:path";
 import { LOCAL_PATH_FS_TYPE, type PersistentVolume, quantityValue, storageCapacity } from "@flotilla/api";
-import { hostPathOf, isWithin, type Layout, type NodeSpec } from "@flotilla/cluster-spec";
+import { type ClusterSpec, hostPathOf, isWithin, type Layout, type NodeSpec } from "@flotilla/cluster-spec";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import type { VolumeImage } from "@flotilla/rpc/node";
 import { objectsOf } from "./objects.ts";
@@ -16,12 +16,23 @@ function directoryOn(layout: Layout, node: NodeSpec, { spec }: PersistentVolume)
   return onHost.startsWith(`${paths.root}/`) && !isWithin(onHost, paths.logs) ? relative(paths.root, onHost) : undefined;
 }
 
-/** Returns a node's volumes that are file system images. The object decides, because a pod could create a file with an image's name. */
-export const volumeImages = (keys: readonly KeyLine[], layout: Layout, node: NodeSpec): VolumeImage[] =>
-  objectsOf<PersistentVolume>(keys, "persistentvolumes").flatMap((volume) => {
+/**
+ * Returns a node's volumes that are file system images. The object decides, because a pod could create a file with an image's name. A
+ * cluster that denies host access has none, whatever its objects say.
+ */
+export function volumeImages(
+  keys: readonly KeyLine[],
+  layout: Layout,
+  spec: Pick<ClusterSpec, "deniesHostAccess">,
+  node: NodeSpec,
+): VolumeImage[] {
+  if (spec.deniesHostAccess) return [];
+
+  return objectsOf<PersistentVolume>(keys, "persistentvolumes").flatMap((volume) => {
     const directory = volume.metadata.annotations?.[LOCAL_PATH_FS_TYPE] && directoryOn(layout, node, volume);
     return directory ? [{ directory, sizeBytes: quantityValue(storageCapacity(volume)) }] : [];
   });
+}
 
 /** Returns the node in whose directory a volume is, as those of the default StorageClass are. */
 function nodeOf(layout: Layout, { spec }: PersistentVolume): string {

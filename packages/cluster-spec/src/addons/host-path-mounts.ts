@@ -1,3 +1,5 @@
+import type { ClusterSpec } from "../spec.ts";
+
 /**
  * Returns volumes and mounts that expose host directories to a container, read-only and at the same paths.
  * @param type the hostPath type. Hosts joined with kubeadm don't have Flotilla's directories and get empty ones; there, the component
@@ -9,4 +11,12 @@ export function hostPathMounts(dirs: readonly string[], type: "Directory" | "Dir
     volumes: named.map(({ name, path }) => ({ name, hostPath: { path, type } })),
     volumeMounts: named.map(({ name, path }) => ({ name, mountPath: path, readOnly: true })),
   };
+}
+
+/** Where no pod may have a hostPath volume, the runtime mounts an addon's directories instead (host-access-policy.ts). */
+export function addonMounts(
+  { deniesHostAccess, multiHost }: ClusterSpec,
+  dirs: readonly string[],
+): Partial<ReturnType<typeof hostPathMounts>> {
+  return deniesHostAccess ? {} : hostPathMounts(dirs, multiHost && "DirectoryOrCreate");
 }

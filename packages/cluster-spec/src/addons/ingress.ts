@@ -3,7 +3,7 @@ import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { urlHost } from "@flotilla/base";
 import { isIPv6Only } from "../network.ts";
 import { apiServiceAddress } from "../spec.ts";
-import { hostPathMounts } from "./host-path-mounts.ts";
+import { addonMounts } from "./host-path-mounts.ts";
 import { componentRuntime } from "./multi-host.ts";
 import type { AddonConfig } from "./objects.ts";
 
@@ -54,7 +54,7 @@ export const ingressService: Service = {
 
 /** The proxy itself. It has no replicas until the controller manager sees an Ingress or a Gateway that needs it. */
 export function ingressDeployment(config: AddonConfig): Deployment {
-  const { volumes, volumeMounts } = hostPathMounts(config.installDirs, config.spec.multiHost && "DirectoryOrCreate");
+  const { volumes, volumeMounts } = addonMounts(config.spec, config.installDirs);
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",

@@ -7,6 +7,7 @@ import type { Layout } from "../layout.ts";
 import { componentImage } from "../manifests/component-images.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { applyAddons } from "./apply.ts";
+import type { AddonConfig } from "./objects.ts";
 
 const DNS_REPLICAS = 2;
 
@@ -18,7 +19,13 @@ export async function installAddons(
   layout: Layout,
   install: Install,
 ): Promise<string[]> {
-  const config = {
+  const config = createAddonConfig(spec, layout, install);
+  const kubeconfig = clusterInfo(readFileSync(layout.adminKubeconfig, "utf8"), spec.loadBalancer);
+  return applyAddons(client, clock, config, { kubeconfig, config: JSON.stringify(spec) });
+}
+
+export function createAddonConfig(spec: ClusterSpec, layout: Layout, install: Install): AddonConfig {
+  return {
     spec,
     nodesDir: join(layout.state, "nodes"),
     image: (component: string) => componentImage(component, spec),
@@ -28,8 +35,6 @@ export async function installAddons(
     // The relay forwards queries to the host's name servers.
     upstreamDns: joinHostPort(spec.loadBalancer, 53),
   };
-  const kubeconfig = clusterInfo(readFileSync(layout.adminKubeconfig, "utf8"), spec.loadBalancer);
-  return applyAddons(client, clock, config, { kubeconfig, config: JSON.stringify(spec) });
 }
 
 /** Returns the kubeconfig for the public cluster-info ConfigMap. It holds only the address and the CA certificate. */

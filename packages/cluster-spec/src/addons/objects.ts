@@ -6,7 +6,7 @@ import { withFlags } from "../flags.ts";
 import { largeClusterEnv } from "../install.ts";
 import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
 import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress, nodeCountOf } from "../spec.ts";
-import { hostPathMounts } from "./host-path-mounts.ts";
+import { addonMounts } from "./host-path-mounts.ts";
 import { accountAccess, componentRuntime } from "./multi-host.ts";
 import { networkDaemon, nodeName } from "./network-daemonset.ts";
 
@@ -71,11 +71,14 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
 
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 
+export const dnsHostDirs = ({ spec, installDirs, nodesDir }: AddonConfig): string[] => [
+  ...installDirs,
+  ...(spec.multiHost ? [] : [nodesDir]),
+];
+
 export function dnsDeployment(config: AddonConfig): Deployment {
   const { multiHost } = config.spec;
-  const { volumes, volumeMounts } = multiHost
-    ? hostPathMounts(config.installDirs, "DirectoryOrCreate")
-    : hostPathMounts([...config.installDirs, config.nodesDir]);
+  const { volumes, volumeMounts } = addonMounts(config.spec, dnsHostDirs(config));
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -117,6 +120,7 @@ export function dnsDeployment(config: AddonConfig): Deployment {
                   : `--kubeconfig=${escapeContainerArg(config.nodesDir)}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
                 `--domain=${DNS_DOMAIN}`,
                 ...(isIPv6Only(config.spec.network) ? ["--bind-address=::"] : []),
+                ...(config.spec.deniesHostAccess ? ["--corefile-local-files=false"] : []),
                 ...(config.upstreamDns ? [`--upstream=${config.upstreamDns}`] : []),
               ],
               env: [nodeName],

@@ -7,7 +7,7 @@ import type { AddonConfig } from "./objects.ts";
  * A default class that users install overrides it, because the newest default wins.
  */
 export function standardStorageClass(config: Pick<AddonConfig, "nodesDir" | "image"> & Partial<Pick<AddonConfig, "spec">>): StorageClass {
-  const storage = config.spec?.nodeStorage?.kind;
+  const storage = config.spec?.deniesHostAccess ? "directory" : config.spec?.nodeStorage?.kind;
   return {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { addImage } from "@flotilla/cri/images.ts";
+import { addImage, normalizeImage } from "@flotilla/cri/images.ts";
 import { replaceFile } from "@flotilla/process";
 import { bundleOf, componentCommand, componentEnv, type Install, VERSION_TAG } from "../install.ts";
 import { KUBERNETES_DIRECTORIES } from "../node-paths.ts";
@@ -16,6 +16,9 @@ export const ADDON_COMPONENTS = ["kube-proxy", "kube-dns", "ingress", "overlay"]
 const CONTROL_PLANE = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"];
 const CLOUD = ["cloud-controller-manager", "cloud-disk", "cluster-autoscaler"];
 const COMPONENTS = [...CONTROL_PLANE, ...ADDON_COMPONENTS, ...CLOUD, "federation", "workload"];
+
+export const isComponentImage = (name: string): boolean =>
+  COMPONENTS.some((component) => componentImage(component, {}) === normalizeImage(name));
 
 /**
  * Registers a process runtime image for each component. Its root is the node's own file system, and its entrypoint is the component's

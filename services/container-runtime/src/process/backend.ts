@@ -10,6 +10,7 @@ import { Containers, criState } from "./containers.ts";
 import { findContainer, findSandbox, isHostNetwork, type ProcessContext, pausePid, requireContainer, requireSandbox } from "./context.ts";
 import { clearCache, readNodeFacts } from "./crun.ts";
 import { execSession, execSync } from "./exec.ts";
+import { HostAccessGuard } from "./host-access.ts";
 import { ProcessImages, type PullSettings, toCriImage, toCriImages } from "./image-source.ts";
 import { Orphans } from "./orphans.ts";
 import { overlayCheck } from "./overlay-check.ts";
@@ -36,6 +37,8 @@ export interface ProcessConfig {
   pidNamespace: string;
   /** The path of the containers' cgroups below each cgroup hierarchy. */
   cgroupParent: string;
+  /** The file of a HostAccessPolicy. Without one, pods may access the host. */
+  hostAccessPolicy?: string;
 }
 
 /** The components that implement the backend's calls. */
@@ -80,6 +83,7 @@ function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
     node: readNodeFacts(config.pidNamespace !== ""),
     rootDir: config.rootDir,
     images: new ProcessImages(deps, config.imageDir, config.pulls),
+    hostAccess: config.hostAccessPolicy ? new HostAccessGuard(config.hostAccessPolicy) : undefined,
     cgroups: openCgroups(config.cgroupParent),
     events: new ContainerEvents(),
     orphans: new Orphans(deps.clock),

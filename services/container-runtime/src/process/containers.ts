@@ -57,16 +57,22 @@ export class Containers {
     const id = newId(context.random);
     // This directory marks the image's layers as in use, so they aren't removed.
     mkdirSync(context.containerStore.path(id));
-    const volumeImages = await useImages(context, id, image, config.mounts, sandbox.config.metadata?.namespace ?? "").catch((error) => {
+    let volumeImages: ContainerRecord["volumeImages"];
+    let admitted: ContainerConfig;
+    try {
+      volumeImages = await useImages(context, id, image, config.mounts, sandbox.config.metadata?.namespace ?? "");
+      admitted = context.hostAccess?.admit(sandbox.config, { config, image, volumeImages }) ?? config;
+    } catch (error) {
       context.containerStore.remove(id);
+      context.images.release(id);
       throw error;
-    });
+    }
     const logDir = sandboxConfig.logDirectory || sandbox.config.logDirectory;
     ensureCgroups(context, sandbox);
     const record: ContainerRecord = {
       id,
       sandboxId: sandbox.id,
-      config,
+      config: admitted,
       image,
       volumeImages,
       logPath: config.logPath && logDir ? `${logDir}/${config.logPath}` : "",

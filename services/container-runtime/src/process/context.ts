@@ -3,6 +3,7 @@ import { type Clock, hasLength, type KeyedMutex, type Logger, type Random } from
 import { type ContainerEvents, criErrors, type PodNetwork } from "@flotilla/cri";
 import type { Cgroups } from "@flotilla/linux/cgroups.ts";
 import { isAlive } from "@flotilla/process/proc.ts";
+import type { HostAccessGuard } from "./host-access.ts";
 import type { ProcessImages } from "./image-source.ts";
 import type { Orphans } from "./orphans.ts";
 import type { NodeFacts } from "./spec/input.ts";
@@ -18,6 +19,8 @@ export interface ProcessContext {
   events: ContainerEvents;
   orphans: Orphans;
   images: ProcessImages;
+  /** Undefined if pods may access the host. */
+  hostAccess: HostAccessGuard | undefined;
   node: NodeFacts;
   rootDir: string;
   /** Serializes the starts of a sandbox's pause process, by its ID. */

@@ -64,6 +64,7 @@ async function startCommand(
   const { main, crun } = containers.processes(record);
   if (!isNonEmpty(command)) throw criErrors.missing("cmd");
   const sandbox = requireSandbox(context, record.sandboxId);
+  context.hostAccess?.checkEntry(sandbox.config, record);
   const process = planProcess(context, record, sandbox, command, options.tty ?? false);
   const { env, cwd } = process;
   const dir = realpathSync(context.containerStore.path(record.id));

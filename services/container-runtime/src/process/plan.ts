@@ -15,7 +15,7 @@ import {
 } from "@flotilla/rpc/cri";
 import { type BundlePlan, bundleOf } from "./bundle.ts";
 import { checkExecutable, resolveArgv, resolveEnv } from "./command.ts";
-import { hostnameOf, isHostNetwork, type ProcessContext, pausePid, requireContainer } from "./context.ts";
+import { hostnameOf, isHostNetwork, type ProcessContext, pausePid, requireContainer, requireSandbox } from "./context.ts";
 import { nodeDevices } from "./devices.ts";
 import { type PlannedMount, planImageVolumes } from "./image-volumes.ts";
 import { isPlain, planVolumes } from "./mounts.ts";
@@ -184,7 +184,9 @@ function namespacesToJoin(
   const of = (kind: SharedNamespace, pid: number) => ({ kind, path: `/proc/${pid}/ns/${kind}` });
   const join = kinds.map((kind) => of(kind, pausePid(sandbox)));
   if (pidMode === NamespaceMode.TARGET) {
-    const { phase } = requireContainer(context, targetId);
+    const target = requireContainer(context, targetId);
+    context.hostAccess?.checkEntry(requireSandbox(context, target.sandboxId).config, target);
+    const { phase } = target;
     if (phase.kind !== "running")
       throw criErrors.failed("failed to create task for container", `target container ${targetId} does not run`);
     join.push(of("pid", phase.main.pid));

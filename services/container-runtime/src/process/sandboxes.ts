@@ -35,6 +35,7 @@ export function createSandboxes(context: ProcessContext) {
   return {
     async run(config: PodSandboxConfig): Promise<string> {
       if (!config.metadata) throw criErrors.missing("config.metadata");
+      context.hostAccess?.checkSandbox(config);
       const id = newId(context.random);
       const sandbox: SandboxState = {
         id,

@@ -58,6 +58,7 @@ const pathSettings = (flags: KubeletFlags) => ({
   resolvConf: flags["resolv-conf"],
   hostsFile: flags["hosts-file"],
   hostPathMounts: flags["host-path-mounts"],
+  confineVolumesTo: flags["confine-volumes-to"],
   readOnlyHostPaths: flags["read-only-host-paths"],
   secretsInMemory: flags["secrets-in-memory"],
 });

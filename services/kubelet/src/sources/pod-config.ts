@@ -1,6 +1,7 @@
 import type { Int64 } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { isStaticPodUid } from "@flotilla/cri/host-access.ts";
 import { messageOf } from "../errors.ts";
 import { HASH_ANNOTATION, isMirrorPod, type Pod, podKey } from "../pods/pod.ts";
 import type { PodWorkers } from "../worker/pod-workers.ts";
@@ -74,7 +75,8 @@ export class PodConfig {
       return;
     }
     const uid = pod.metadata.uid;
-    if (this.deps.workers.get(uid)) this.deps.workers.update(pod);
+    if (isStaticPodUid(uid)) this.deps.log.warn("ignoring a pod from the API that has the UID of a static pod", { pod: podKey(pod) });
+    else if (this.deps.workers.get(uid)) this.deps.workers.update(pod);
     else this.deps.admit(pod);
   }
 

@@ -13,6 +13,7 @@ import type { Pod, Volume } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import type { ResolvedVolume } from "./claims.ts";
 import { volumeFiles } from "./files.ts";
+import { requireConfinedVolume } from "./host-access.ts";
 import { blockDevice, mountOf, onHost, prepareHostPath } from "./host-path.ts";
 import { expandImageBacked, mountImageBacked } from "./image-backed.ts";
 import { ensureTmpfs, type MountTmpfs, tmpfsMounter } from "./in-memory.ts";
@@ -32,6 +33,8 @@ interface MounterDeps {
   localExpansion?: VolumeExpansion;
   /** Whether the pod's secret, downwardAPI and projected volumes get a tmpfs. */
   keepsSecretsInMemory?(pod: Pod): boolean;
+  /** See `KubeletConfig.confineVolumesTo`. */
+  confineVolumesTo?: string | undefined;
 }
 
 export class LinuxMounter implements VolumeMounter {
@@ -65,6 +68,7 @@ export class LinuxMounter implements VolumeMounter {
   async setUp(pod: Pod, resolved: ResolvedVolume, sources: VolumeSources, isMounted: boolean): Promise<string> {
     const { volume, persistent, readOnly, block } = resolved;
     const plan = planVolume(this.root, pod, volume);
+    if (this.deps.confineVolumesTo) requireConfinedVolume(this.deps.confineVolumesTo, pod, resolved, plan);
     const fsGroup = pod.spec?.securityContext?.fsGroup;
     const mountOptions = persistent?.spec?.mountOptions ?? [];
     switch (plan.kind) {

@@ -1,6 +1,7 @@
-import { isConditionTrue, type Pod, Pods } from "@flotilla/api";
+import { Events, isConditionTrue, type Pod, Pods } from "@flotilla/api";
 import { type ReflectorDeps, SharedInformer } from "@flotilla/client";
 import type { Steps } from "@flotilla/control";
+import { HOST_ACCESS_DENIED } from "@flotilla/cri/host-access.ts";
 import { pollUntil } from "./wait.ts";
 
 const POLL_INTERVAL_MS = 100;
@@ -10,9 +11,12 @@ const NAMES_MAX = 5;
 const isPending = ({ metadata, status }: Pod): boolean =>
   !metadata.deletionTimestamp && !["Succeeded", "Failed"].includes(status?.phase ?? "") && !isConditionTrue(status?.conditions, "Ready");
 
-/** Waits until each pod with one of these UIDs is Ready, has terminated, or is deleted. @throws Error at the deadline, with their names */
+/**
+ * Waits until each pod with one of these UIDs is Ready, has terminated, is deleted, or was denied access to the host.
+ * @throws Error at the deadline, with their names
+ */
 export async function waitForPods(
-  deps: ReflectorDeps & { signal: AbortSignal },
+  deps: ReflectorDeps & { signal: AbortSignal; deniesHostAccess: boolean },
   uids: readonly string[],
   steps: Steps,
   deadline_ms: number,
@@ -22,10 +26,24 @@ export async function waitForPods(
   const pods = new SharedInformer(deps, Pods);
   const done = new AbortController();
   pods.start(done.signal);
+  const events = new SharedInformer(deps, Events);
+  if (deps.deniesHostAccess) events.start(done.signal);
+
+  const skipDeniedPods = () => {
+    const denials = events.lister.list().filter(({ message }) => message?.includes(HOST_ACCESS_DENIED));
+    const denied = new Set(denials.map(({ involvedObject }) => involvedObject?.uid));
+    for (const { metadata } of pods.lister.list().filter(isPending)) {
+      const { uid, namespace, name } = metadata;
+      if (!denied.has(uid) || !awaited.delete(uid)) continue;
+      steps.info(`Warning: a pod needs access to this host, and won't start. See: kubectl describe pod -n ${namespace} ${name}`);
+    }
+  };
+
   try {
     await steps.step("pods", "Waiting for the pods that were Ready", (report) => {
       const poll = async () => {
         if (!pods.hasSynced()) throw new Error("the API server has not listed the pods");
+        skipDeniedPods();
         const pending = pods.lister.list().filter((pod) => awaited.has(pod.metadata.uid) && isPending(pod));
         const names = pending.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
         report(`Pods restarted: ${awaited.size - names.length} of ${awaited.size}`);

@@ -58,7 +58,7 @@ test("volumes keep their links, modes and holes, and of a node's other files onl
   ];
   await packArchive({ output: input, description: "{}", keys: write("keys"), trees });
 
-  assert.deepEqual(await unpack(), { nodeFiles: ["nodes/cp1/etc/kubernetes/mine.yaml"], diskImages: [] });
+  assert.deepEqual(await unpack(), { nodeFiles: ["nodes/cp1/etc/kubernetes/mine.yaml"] });
   const stat = (name: string) => statSync(join(target, VOLUME, name));
   assert.equal(statSync(input).mode & 0o777, 0o600);
   assert.deepEqual(readdirSync(join(target, "nodes/cp1/etc"), { recursive: true }), ["kubernetes", "kubernetes/mine.yaml"]);
@@ -115,13 +115,6 @@ for (const [name, [entries, error]] of Object.entries(ATTACKS)) {
     assert.deepEqual([readFileSync(victim, "utf8"), statSync(victim).nlink], ["intact", 1]);
   });
 }
-
-test("what the kubelet would mount as a claim's image is reported, also if it is a symlink", async (t) => {
-  const { input, unpack } = scratch(t);
-  const harmless: TestEntry[] = [directory(`${VOLUME}/vm`), [`${VOLUME}/vm/disk.img`, ""]];
-  writeFileSync(input, zstdCompressSync(await layerOf(...PARENTS, ...harmless, link("symlink", `${VOLUME}/disk.img`, "/dev/sda1"))));
-  assert.deepEqual((await unpack()).diskImages, [`${VOLUME}/disk.img`]);
-});
 
 test("expansion is limited, also after the last entry", async (t) => {
   const zeros = Buffer.alloc(4 * 2 ** 20);

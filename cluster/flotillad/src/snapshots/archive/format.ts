@@ -8,8 +8,6 @@
 //
 // A directory comes before its entries.
 
-import { VOLUME_IMAGE } from "@flotilla/linux/disk-image.ts";
-
 export const DESCRIPTION = "export.json";
 export const KEYS = "etcd.jsonl";
 export const MANIFEST = "manifest.jsonl";
@@ -41,12 +39,4 @@ export function zoneOf(path: string): Zone {
   if (!root) return names[0] === "nodes" ? "node-file" : "unknown";
   if (names.length === root.length) return "root";
   return names.length > root.length ? "content" : "parent";
-}
-
-const CLAIM_IMAGE = `nodes/*/${CLAIM_VOLUMES}/${VOLUME_IMAGE}`.split("/");
-
-/** Whether a path is where a claim with a size has its file system image. */
-export function isVolumeImage(path: string): boolean {
-  const names = path.split("/");
-  return names.length === CLAIM_IMAGE.length && CLAIM_IMAGE.every((name, at) => name === "*" || name === names[at]);
 }

@@ -17,7 +17,7 @@ import { siBytes, unlessErrorCode } from "@flotilla/base";
 import { createFifo, setTimes, setXattr } from "@flotilla/linux/files.ts";
 import { encodePath } from "@flotilla/process/raw-paths.ts";
 import { extract } from "tar-stream";
-import { DESCRIPTION, isPortableXattr, isVolumeImage, KEYS, MANIFEST, PATH_BYTES_MAX, zoneOf } from "./format.ts";
+import { DESCRIPTION, isPortableXattr, KEYS, MANIFEST, PATH_BYTES_MAX, zoneOf } from "./format.ts";
 import { decodeHeader, type FileHeader } from "./headers.ts";
 
 export interface UnpackJob {
@@ -33,8 +33,6 @@ export interface UnpackJob {
 export interface UnpackResult {
   /** The first few paths on nodes that are outside of volumes. */
   nodeFiles: string[];
-  /** The first few files that the kubelet would take for the file system image of a claim, and mount. */
-  diskImages: string[];
 }
 
 const DESCRIPTION_BYTES_MAX = 2 ** 20;
@@ -75,7 +73,6 @@ class Unpacker {
   private readonly job: UnpackJob;
   private readonly directories = new Map<string, FileHeader>();
   private readonly nodeFiles: string[] = [];
-  private readonly diskImages: string[] = [];
   /** The volume or image that is being unpacked, and its files other than directories. */
   private content = { root: "", files: new Set<string>() };
   private size_bytes = 0;
@@ -101,7 +98,6 @@ class Unpacker {
     const full = this.locate(path);
     if (zone === "root") this.content = { root: path, files: new Set() };
     if (zone === "node-file") this.noteNodeFile(path);
-    if (isVolumeImage(path) && this.diskImages.length < REPORTED_PATHS_MAX) this.diskImages.push(path);
     if (header.type === "link") return linkSync(this.locate(header.linkname), full);
     if (header.type === "directory") {
       mkdirSync(full, 0o755);
@@ -120,7 +116,7 @@ class Unpacker {
     for (const [path, header] of [...this.directories].reverse()) {
       if (zoneOf(path) !== "parent") setAttributes(this.locate(path), header);
     }
-    return { nodeFiles: this.nodeFiles, diskImages: this.diskImages };
+    return { nodeFiles: this.nodeFiles };
   }
 
   private locate(path: string): Buffer {

@@ -1,0 +1,36 @@
+import { join } from "node:path";
+import type { DaemonSet, Deployment } from "@flotilla/api";
+import type { AddonContainer, HostAccessPolicy } from "@flotilla/cri/host-access.ts";
+import type { Install } from "../install.ts";
+import type { Layout } from "../layout.ts";
+import type { ClusterSpec } from "../spec.ts";
+import { ingressDeployment } from "./ingress.ts";
+import { createAddonConfig } from "./install.ts";
+import { dnsDeployment, dnsHostDirs, kubeProxy } from "./objects.ts";
+
+/** Returns the policy for a node of a cluster that denies host access. It allows the addons exactly as `installAddons` creates them. */
+export function createHostAccessPolicy(spec: ClusterSpec, layout: Layout, install: Install, node: string): HostAccessPolicy {
+  const config = createAddonConfig(spec, layout, install);
+  const { kubelet, volumes } = layout.node(node);
+
+  return {
+    podsDir: join(kubelet, "pods"),
+    volumesDir: volumes,
+    addons: [
+      ...describeContainers(kubeProxy(config), node, []),
+      ...describeContainers(dnsDeployment(config), node, dnsHostDirs(config)),
+      ...describeContainers(ingressDeployment(config), node, [...config.installDirs]),
+    ],
+  };
+}
+
+/** Returns an addon's containers as the kubelet passes them to the runtime. NODE_NAME is their only variable from the downward API. */
+function describeContainers({ spec }: DaemonSet | Deployment, node: string, hostDirs: string[]): AddonContainer[] {
+  return (spec?.template?.spec?.containers ?? []).map(({ image = "", args = [], env = [], securityContext }) => ({
+    image,
+    args: args.map((arg) => arg.replaceAll(/\$\$|\$\(NODE_NAME\)/g, (match) => (match === "$$" ? "$" : node))),
+    env: Object.fromEntries(env.map(({ name, value }) => [name, value ?? node])),
+    privileged: securityContext?.privileged === true,
+    hostDirs,
+  }));
+}
