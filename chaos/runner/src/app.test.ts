@@ -30,7 +30,15 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   const deps = { clock, random: seededRandom(1), log: silentLogger, print, exit: (code: number) => void codes.push(code) };
   const files = [join(import.meta.dirname, "../../../examples/chaos/etcd-leader.yaml")];
   const access = { controlSocket: join(dir, "control.sock"), kubeconfig: join(dir, "kubeconfig") };
-  const more = { reports: dir, running: dir, runs: 1, seed: 1, command: "run", env: {}, install: { node: "", dist: "", path: "" } };
+  const more = {
+    reports: dir,
+    running: dir,
+    runs: 1,
+    seed: 1,
+    allowHostCommands: false,
+    env: {},
+    install: { node: "", dist: "", path: "" },
+  };
   const component = await createChaos(deps, { files, ...access, ...more });
   await connected;
   const stopped = component.stop();

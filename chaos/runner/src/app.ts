@@ -7,6 +7,7 @@ import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { Install } from "@flotilla/cluster-spec";
 import type { BaseDeps, Component } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
+import { type ConsentDeps, requireConsent } from "./consent.ts";
 import { filesIn } from "./experiment/files.ts";
 import { readExperiment } from "./experiment/read.ts";
 import { EXIT_CODES } from "./measure/verdict.ts";
@@ -41,13 +42,15 @@ export interface ChaosConfig extends ClusterAccess {
   env: Record<string, string>;
   /** Where the built-in clients of workloads are. */
   install: Install;
+  /** Whether the user has consented in advance to what the experiments do on the host. */
+  allowHostCommands: boolean;
 }
 
 const LOG_TIMEOUT_MS = 10_000;
 /** Below the ten-second shutdown timeout, after which the process would exit with the code for a failure. */
 const STOP_TIMEOUT_MS = 9000;
 
-export interface ChaosDeps extends BaseDeps {
+export interface ChaosDeps extends BaseDeps, Pick<ConsentDeps, "prompt"> {
   print: (text: string) => void;
   exit: (code: number) => void;
 }
@@ -130,6 +133,8 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
       const text = readFile(file);
       return { file, text, experiment: readExperiment(text, basename(file)) };
     });
+    for (const { file, experiment } of experiments) await requireConsent(file, experiment, config, { ...deps, ...cluster, print, signal });
+
     const verdicts: string[] = [];
     let code = 0;
     for (const { file, text, experiment } of experiments) {

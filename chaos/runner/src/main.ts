@@ -22,6 +22,13 @@ const environment = Object.fromEntries(
 );
 const print = (text: string) => void process.stdout.write(text);
 
+/** Resolves to "" at the end of the input. Without `terminal: false`, Ctrl-C wouldn't interrupt the process. */
+async function promptOnce(question: string, signal: AbortSignal): Promise<string> {
+  print(question);
+  for await (const line of createInterface({ input: process.stdin, terminal: false, signal })) return line;
+  return "";
+}
+
 /** Compares two reports, and writes the HTML comparison to `dir`. */
 function compareReports(files: readonly string[], dir: string, { clock }: BaseDeps): void {
   if (!hasLength(files, 2)) throw new AnswerError("--compare needs exactly two reports");
@@ -96,6 +103,7 @@ await runMain(
   "Runs experiments: injects faults into a Flotilla cluster, measures how it recovers, and reports a verdict.",
   {
     file: { type: "list", default: [], help: "experiment files" },
+    "allow-host-commands": { type: "bool", default: false, help: "don't ask before an experiment runs commands on the host" },
     controller: { type: "bool", default: false, help: "run the controller for Chaos Mesh objects until stopped" },
     compare: { type: "list", default: [], help: "two JSON reports to compare instead of running experiments" },
     "list-reports": { type: "bool", default: false, help: "list previous reports instead of running experiments" },
@@ -139,7 +147,8 @@ await runMain(
     }
     const cluster = { controlSocket: flags["control-socket"], kubeconfig: flags.kubeconfig };
     if (flags.controller) return createChaosController(deps, cluster);
-    const chaosDeps = { ...deps, print, exit: (code: number) => process.exit(code) };
+    const prompt = process.stdin.isTTY && process.stdout.isTTY ? promptOnce : undefined;
+    const chaosDeps = { ...deps, print, prompt, exit: (code: number) => process.exit(code) };
     const config = {
       ...cluster,
       reports: flags["report-dir"],
@@ -147,6 +156,7 @@ await runMain(
       runs: flags.runs,
       seed: flags.seed,
       env: environment,
+      allowHostCommands: flags["allow-host-commands"],
       install: { node: process.execPath, dist: dirname(fileURLToPath(import.meta.url)), path: environment["PATH"] ?? "" },
     };
     if (!flags.explore) return createChaos(chaosDeps, { ...config, files: flags.file });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -53,6 +53,17 @@ test("host files are copied into the container first", async () => {
   } finally {
     rmSync(dir, { recursive: true });
   }
+});
+
+test("a workload's file that is a symbolic link is only followed with consent", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-docker-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const file = join(dir, "theirs.yaml");
+  writeFileSync(file, "spec: {workloads: [{files: [client.py]}]}");
+  symlinkSync("/etc/hosts", join(dir, "client.py"));
+
+  await assert.rejects(flotilla(COMPOSE, "chaos", "run", file), /--allow-host-commands/);
+  assert.equal((await flotilla(COMPOSE, "chaos", "run", file, "--allow-host-commands")).code, 0);
 });
 
 test("the files of an experiment's workloads are copied with it", async (t) => {

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { isNonEmpty } from "@flotilla/base";
 import { parseDocument } from "yaml";
+import { UsageError } from "./errors.ts";
 import { isStdin } from "./input-file.ts";
 
 /** Runs a process. With `inherit` it is attached to the user's terminal, and its output isn't captured. */
@@ -95,9 +96,16 @@ export async function runInDocker(argv: readonly string[], deps: DockerDeps): Pr
       args.push(arg);
       continue;
     }
+    const companions = argv[0] === "chaos" ? workloadFiles(arg) : [];
+    // The runner asks for consent, but it would only see an ordinary file.
+    const link = companions.find((file) => lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink());
+    if (link && !argv.includes("--allow-host-commands")) {
+      throw new UsageError(`${arg} reads a file of this host through a symbolic link. If you trust it, add --allow-host-commands`);
+    }
+
     const copy = `/tmp/from-host-${copies.length}-${basename(resolve(arg))}`;
     copies.push(copy);
-    args.push(await copyIn(resolve(arg), argv[0] === "chaos" ? workloadFiles(arg) : [], copy, name, deps.run));
+    args.push(await copyIn(resolve(arg), companions, copy, name, deps.run));
   }
   const { code } = await deps.run(["docker", "exec", deps.isTerminal ? "-it" : "-i", name, "flotilla", ...args], true);
   if (copies.length > 0) await deps.run(["docker", "exec", name, "rm", "-rf", ...copies]);

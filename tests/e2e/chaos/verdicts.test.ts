@@ -45,7 +45,9 @@ describe("verdicts", () => {
     const directory = mkdtempSync(join(cluster.home, "experiment-"));
     const file = join(directory, "experiment.yaml");
     writeFileSync(file, JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "test" }, spec }));
-    const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--report", directory], { timeout_ms: TIMEOUT_MS });
+    const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--allow-host-commands", "--report", directory], {
+      timeout_ms: TIMEOUT_MS,
+    });
     const names = readdirSync(directory).filter((name) => name.startsWith("test-"));
     const reports = new Map(names.map((name) => [extname(name), readFileSync(join(directory, name), "utf8")]));
     return { code, printed: stdout + stderr, reports };

@@ -6,6 +6,7 @@ import type { Component } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { replaceFile } from "@flotilla/process/replace-file.ts";
 import { type ChaosConfig, type ChaosDeps, type ClusterConnection, connectCluster, untilInterrupted } from "../app.ts";
+import { requireConsent } from "../consent.ts";
 import { EXIT_CODES } from "../measure/verdict.ts";
 import { writeReport } from "../reports/files.ts";
 import { lastLog } from "../run/last-log.ts";
@@ -47,6 +48,7 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
   if (!existsSync(file)) throw new Error(`${file}: no such file`);
   const outputDir = resolve(dirname(config.output));
   const source = readSource(readFileSync(file, "utf8"), basename(file), (path) => relative(outputDir, resolve(dirname(file), path)));
+  await requireConsent(file, source.experiment, config, deps);
   const { metadata, spec } = source.experiment;
   const seed = config.seed ?? spec.seed ?? randomInt(deps.random, SEEDS);
   const output = config.output || `${metadata.name}-${seed}.yaml`;

@@ -12,6 +12,8 @@ import { EXPERIMENT_LABEL } from "../watch/loads.ts";
 export const WORKLOAD_LABEL = "flotilla.dev/workload";
 export const CONTAINER = "client";
 const FILES_DIRECTORY = "/workload";
+/** A built-in client has the host's files, so an experiment must not set variables such as NODE_OPTIONS or LD_PRELOAD for it. */
+const VARIABLE_PREFIX = "WORKLOAD_";
 const FOREVER_SECONDS = 2 ** 31 - 1;
 
 /** Without an image, a pod has its node's file system, which is only allowed in kube-system. */
@@ -51,7 +53,10 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
     env: [
       { name: "FLOTILLA_CLIENT", value: String(client) },
       ...(image ? [] : [{ name: "PATH", value: `${dirname(install.node)}:${install.path}` }]),
-      ...workload.env.map((variable, i) => ({ name: variable.name, valueFrom: { secretKeyRef: { name, key: envKey(i) } } })),
+      ...workload.env.map((variable, i) => ({
+        name: `${workload.command ? "" : VARIABLE_PREFIX}${variable.name}`,
+        valueFrom: { secretKeyRef: { name, key: envKey(i) } },
+      })),
     ],
     volumeMounts: [
       ...hostDirs.map((dir) => ({ name: dir.name, mountPath: dir.path, readOnly: true })),
@@ -102,5 +107,7 @@ function builtInCommand(workload: WorkloadSpec, install: Install): string[] {
   const client = BUILT_IN_CLIENTS.find((name) => name in workload);
   const { model, singlePrimary = false } = workload;
   const settings = { client, config: client && workload[client], model, singlePrimary, timeout_ms: durationToMs(workload.timeout) };
-  return [...nodeCommand(install, "workload"), JSON.stringify(settings)];
+  const declared = new Set(workload.env.map(({ name }) => name));
+  const addPrefix = (reference: string, name: string) => (declared.has(name) ? `$(${VARIABLE_PREFIX}${name})` : reference);
+  return [...nodeCommand(install, "workload"), JSON.stringify(settings).replace(/\$\((\w+)\)/g, addPrefix)];
 }

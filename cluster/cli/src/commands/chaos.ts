@@ -39,7 +39,10 @@ export function chaosCommands(program: Command, context: Context): void {
   faultCommands(chaos, context);
 }
 
+const ALLOW_HOST_COMMANDS = ["--allow-host-commands", "trust the experiment to run commands on this host and to read its files"] as const;
+
 interface RunOptions {
+  allowHostCommands?: boolean;
   report?: string;
   runs?: number;
   seed?: number;
@@ -59,6 +62,7 @@ async function runOnCluster(context: Context, settings: Settings, args: readonly
     `--kubeconfig=${kubeconfigOf(settings)}`,
     `--report-dir=${reports}`,
     `--running-dir=${runningOf(settings)}`,
+    ...(options.allowHostCommands ? ["--allow-host-commands"] : []),
     ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
     ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
   ]);
@@ -70,6 +74,7 @@ async function runOnCluster(context: Context, settings: Settings, args: readonly
 function runCommands(chaos: Command, context: Context): void {
   const withRunOptions = (command: Command) =>
     common(command)
+      .option(...ALLOW_HOST_COMMANDS)
       .option("--runs <n>", "number of runs per experiment", count(1, 1_000))
       .option("--seed <n>", "random seed, to repeat the choices of an earlier run", parseInteger)
       .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)");
@@ -121,6 +126,7 @@ function exploreCommand(chaos: Command, context: Context): void {
     .option("--seed <n>", "random seed, to draw the schedules of an earlier search", parseInteger)
     .option("--runs <n>", "how often to repeat the smallest failing schedule (default: 5)", count(1, 100))
     .option("--save <file>", "the experiment file to write (default: NAME-SEED.yaml)")
+    .option(...ALLOW_HOST_COMMANDS)
     .option("--verbose", "print the events of each run")
     .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)")
     .action((file: string, options: CommonOptions & RunOptions & { for: string; save?: string; verbose?: boolean }) =>
