@@ -7,13 +7,13 @@ const CHANGES_MAX = 8;
 /** One line for each role and run, with times that count from the first fault: "Role primary: db-0, nobody at 0.4 s, db-1 at 6.0 s". */
 export function roleLines(runs: readonly Run[]): string[] {
   return runs.flatMap(({ roles, observations: { injected_ms } }, run) =>
-    roles.map(({ name, changes }) => {
+    roles.map(({ name, source, changes }) => {
       const parts = changes.map(({ at_ms, holders }, i) => {
         return `${holdersText(holders)}${i === 0 ? "" : ` at ${((at_ms - injected_ms) / 1000).toFixed(1)} s`}`;
       });
       const omitted = parts.length - CHANGES_MAX;
       if (omitted > 1) parts.splice(CHANGES_MAX - 1, omitted, `${omitted} more changes`);
-      return `Role ${name}${runs.length > 1 ? ` in run ${run + 1}` : ""}: ${parts.join(", ") || "never checked"}`;
+      return `Role ${name}${runs.length > 1 ? ` in run ${run + 1}` : ""}: ${parts.join(", ") || "never checked"}${source ? ` (according to ${source})` : ""}`;
     }),
   );
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EndpointSlices, Leases, Pods } from "@flotilla/api";
+import { sleep } from "@flotilla/base";
 import { toHtml } from "../report/html.ts";
 import { toJson } from "../report/machine-readable.ts";
 import { summary } from "../report/text.ts";
@@ -90,7 +91,10 @@ test("the ready endpoint of a Service has the role", async () => {
   }));
   const metadata = { name: "rw-1", namespace: "default", labels: { "kubernetes.io/service-name": "rw" } };
   cluster.seed(EndpointSlices, { metadata, addressType: "IPv4", endpoints });
-  assert.deepEqual(hit(await run(cluster, { service: "rw" })), ["web-3", "web-3"]);
+  const outcome = await run(cluster, { service: "rw" });
+  assert.deepEqual(hit(outcome), ["web-3", "web-3"]);
+  // The pod was paused, and the endpoints never showed it.
+  assert.match(summary(outcome), /Role primary: web-3 \(according to the Service rw\)/);
 });
 
 test("a role must have a holder again after the faults", async () => {
@@ -143,4 +147,22 @@ test("untilFailover is refused for a step that has nothing to heal", async () =>
   for (const template of [kill, { name: "a", templateType: "Suspend" }]) {
     await assert.rejects(async () => untilFailover([], template), /untilFailover: Forbidden: only applies to a fault that lasts/);
   }
+});
+
+test("a frozen pod that is still Ready doesn't delay the reported time of the failover", async () => {
+  const cluster = threePods();
+  let primary = "web-1";
+  let hanging = 0;
+  cluster.onFault = () => cluster.later(3900, () => (primary = "web-2"));
+  cluster.exec = async (pod) => {
+    if (pod !== "web-1" || cluster.state !== "faulty") return { exitCode: pod === primary ? 0 : 1, output: "" };
+    hanging++;
+    await sleep(cluster.clock, 15_000);
+    throw new Error("timed out");
+  };
+
+  const roles = [{ name: "primary", labelSelector: "app=web", timeout: "15s", ...BY_COMMAND }];
+  const outcome = await cluster.run({ load: [], roles, faults: { entry: "a", templates: [{ ...pause("a"), deadline: "20s" }] } });
+  assert.match(summary(outcome), /Role primary: web-1, nobody at [01]\.0 s, web-2 at 4\.0 s\n/);
+  assert.equal(hanging, 2);
 });

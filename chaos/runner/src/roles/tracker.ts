@@ -9,6 +9,8 @@ export interface RoleHistory {
   name: string;
   /** Whether several holders at a time are normal. */
   isShared: boolean;
+  /** The object that names the holder, such as "the Service db". Unlike a command, it may still name a pod that has failed. */
+  source?: string | undefined;
   /** In order. Each lasts until the next one. */
   changes: RoleChange[];
 }
@@ -55,19 +57,16 @@ export class RoleTracker {
 
   /** Checks each role at its interval. Resolves when `signal` has aborted and the last checks have ended. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock } = this.deps;
-    const poll = async (tracked: Tracked) => {
-      while (!signal.aborted) {
-        const next_ms = clock.monotonic() + durationToMs(tracked.role.interval);
-        await this.check(tracked);
-        await sleep(clock, Math.max(0, next_ms - clock.monotonic()), signal);
-      }
-    };
-    await Promise.all(this.tracked.map(poll));
+    await Promise.all(this.tracked.map((tracked) => this.poll(tracked, signal)));
   }
 
   histories(): RoleHistory[] {
-    return this.tracked.map(({ role, changes }) => ({ name: role.name, isShared: role.holders === "many", changes: [...changes] }));
+    return this.tracked.map(({ role, changes }) => ({
+      name: role.name,
+      isShared: role.holders === "many",
+      source: describeSource(role),
+      changes: [...changes],
+    }));
   }
 
   /**
@@ -120,10 +119,31 @@ export class RoleTracker {
     return false;
   }
 
-  private async check(tracked: Tracked): Promise<Observation> {
+  /**
+   * Checks begin on schedule, so that a frozen pod doesn't delay the time at which its successor is seen. While a pod's command hasn't
+   * ended, they share its result.
+   */
+  private async poll(tracked: Tracked, signal: AbortSignal): Promise<void> {
+    const running = new Map<string | undefined, ReturnType<HolderDeps["execInPod"]>>();
+    const execInPod: HolderDeps["execInPod"] = (request) => {
+      const uid = request.pod?.uid;
+      const result = running.get(uid) ?? this.deps.execInPod(request).finally(() => running.delete(uid));
+      running.set(uid, result);
+      return result;
+    };
+
+    let checks: Promise<unknown> = Promise.resolve();
+    while (!signal.aborted) {
+      checks = Promise.all([checks, this.check(tracked, { ...this.deps, execInPod })]).then(() => {});
+      await sleep(this.deps.clock, durationToMs(tracked.role.interval), signal);
+    }
+    await checks;
+  }
+
+  private async check(tracked: Tracked, deps: HolderDeps = this.deps): Promise<Observation> {
     const { role, changes } = tracked;
     const at_ms = this.deps.clock.monotonic();
-    const observation = await observe(role, this.deps);
+    const observation = await observe(role, deps);
     if (at_ms < tracked.checked_ms) return observation;
     tracked.checked_ms = at_ms;
     const holders = observation.holders?.map(({ metadata }) => metadata.name);
@@ -134,6 +154,9 @@ export class RoleTracker {
     return observation;
   }
 }
+
+const describeSource = ({ lease, service }: Role): string | undefined =>
+  lease ? `the Lease ${lease}` : service && `the Service ${service}`;
 
 function problemOf(role: Role, { holders, why }: Observation): { role: Role; text: string }[] {
   if (!holders) return [{ role, text: `it is unknown who holds the role ${role.name}: ${why}` }];

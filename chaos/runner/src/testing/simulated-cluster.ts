@@ -33,7 +33,7 @@ export class SimulatedCluster {
   /** The result of a Task's pod; undefined if it never terminates. */
   task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
   /** The result of a command in a pod. */
-  exec: (pod: string) => ExecInPodReply = () => ({ exitCode: 0, output: "" });
+  exec: (pod: string) => ExecInPodReply | Promise<ExecInPodReply> = () => ({ exitCode: 0, output: "" });
   /** The log of a container, with timestamps. */
   log: (request: LogRequest) => string = () => "";
   etcdLeader = "cp1";
