@@ -1,4 +1,15 @@
+import { isIP } from "node:net";
+import { checkServerIdentity } from "node:tls";
+import { urlHost } from "@flotilla/base";
 import type { Invocation, ModelName, Value } from "@flotilla/checkers";
+
+/** An invocation as the runner sends it. */
+export interface Request extends Invocation {
+  /** The IP address of the server whose own copy a final read must return. */
+  replica?: string;
+  /** The replica's port, if it isn't the configured one. */
+  port?: number;
+}
 
 export interface Result {
   /** What a `read` or `dequeue` has returned. */
@@ -22,7 +33,7 @@ export interface ConnectContext {
   /** Whether writes must report their term. */
   singlePrimary: boolean;
   /** The operation for which the connection is opened. */
-  first: Invocation;
+  first: Request;
   /** Aborts when the connection must be closed, which may be before it has been established. */
   signal: AbortSignal;
 }
@@ -42,7 +53,38 @@ export interface TlsFields {
   insecureSkipVerify?: boolean;
 }
 
-export const tlsOptions = ({ insecureSkipVerify, ...pem }: TlsFields) => ({ ...pem, rejectUnauthorized: !insecureSkipVerify });
+/** @param host the name that the certificate must have, also if the connection is to a replica's IP address */
+export const tlsOptions = ({ insecureSkipVerify, ...pem }: TlsFields, host?: string) => ({
+  ...pem,
+  rejectUnauthorized: !insecureSkipVerify,
+  ...(host && !isIP(host) && { servername: host }),
+});
+
+/**
+ * Returns the options for a member of a cluster in which each may have a certificate for only its own name.
+ * @param addresses of all members, as `host:port`
+ */
+export function memberTlsOptions(tls: TlsFields, addresses: readonly string[]) {
+  const checkAnyName: typeof checkServerIdentity = (_host, certificate) => {
+    const errors = addresses.map((address) => checkServerIdentity(parseAddress(address).hostname, certificate));
+    return errors.includes(undefined) ? undefined : errors[0];
+  };
+  return { ...tlsOptions(tls), checkServerIdentity: checkAnyName };
+}
+
+/** Parses `host:port` or a URL. */
+export const parseAddress = (address: string): URL => new URL(address.includes("://") ? address : `tcp://${address}`);
+
+/** Returns the configured address, or that of the replica which the request names. */
+export function routeRequest(address: string, { replica, port }: Request): URL {
+  const url = parseAddress(address);
+  if (replica) url.hostname = urlHost(replica);
+  if (port) url.port = String(port);
+  return url;
+}
+
+/** Whether a `read` returns a list. */
+export const hasElements = (model: ModelName): boolean => model === "set" || model === "queue";
 
 /** No client writes this, so corrupt data is reported as an unexpected value. */
 const GARBAGE = -1;

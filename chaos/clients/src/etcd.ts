@@ -2,7 +2,17 @@
 import { execute, MemberClient } from "@flotilla/checkers";
 import { AuthenticateRequest, AuthenticateResponse, RangeRequest, RangeResponse, StatusRequest } from "@flotilla/rpc/etcd";
 import { callOnce } from "@flotilla/rpc/transport";
-import { type Connect, closeOn, operandsOf, type TlsFields, tlsOptions, toInteger, toIntegerOrNull } from "./connection.ts";
+import {
+  type Connect,
+  closeOn,
+  memberTlsOptions,
+  operandsOf,
+  routeRequest,
+  type TlsFields,
+  tlsOptions,
+  toInteger,
+  toIntegerOrNull,
+} from "./connection.ts";
 
 interface EtcdConfig {
   endpoints: string[];
@@ -12,10 +22,16 @@ interface EtcdConfig {
   tls?: TlsFields;
 }
 
-export const connectEtcd: Connect<EtcdConfig> = async ({ endpoints, reads, username, password = "", tls }, { model, client, signal }) => {
+export const connectEtcd: Connect<EtcdConfig> = async (
+  { endpoints, reads, username, password = "", tls },
+  { model, client, first, signal },
+) => {
   // Without failover, a client keeps reading from an isolated member, like an application that uses the nearest one.
-  const node = endpoints[client % endpoints.length];
-  const member = new MemberClient(`${tls ? "https" : "http"}://${node}`, tls && tlsOptions(tls));
+  const node = routeRequest(endpoints[client % endpoints.length] ?? "", first).host;
+  const member = new MemberClient(
+    `${tls ? "https" : "http"}://${node}`,
+    tls && (first.replica ? memberTlsOptions(tls, endpoints) : tlsOptions(tls)),
+  );
   closeOn(signal, () => member.close());
   const metadata: Record<string, string> = username ? { token: await authenticate(member, username, password) } : {};
   const kv = { call: (path: string, request: Uint8Array) => callOnce(member.connection, path, request, metadata) };
@@ -27,7 +43,7 @@ export const connectEtcd: Connect<EtcdConfig> = async ({ endpoints, reads, usern
       if (f === "read") {
         // "0" follows "/" in ASCII.
         const range = model === "set" ? { key: Buffer.from(`${key}/`), rangeEnd: Buffer.from(`${key}0`) } : { key: Buffer.from(key) };
-        const request = RangeRequest.create({ ...range, serializable: reads === "serializable" && !final });
+        const request = RangeRequest.create({ ...range, serializable: final ? first.replica !== undefined : reads === "serializable" });
         const { kvs } = RangeResponse.decode(await kv.call("/etcdserverpb.KV/Range", RangeRequest.encode(request).finish()));
         const values = kvs.map(({ value }) => Buffer.from(value).toString());
         return { node, value: model === "set" ? values.map(toInteger) : toIntegerOrNull(values[0]) };

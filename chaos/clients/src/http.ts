@@ -1,7 +1,7 @@
 import { hasErrorCode } from "@flotilla/base";
 import type { ModelName, Value } from "@flotilla/checkers";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import { type Connect, closeOn, operandsOf, RejectedError, type TlsFields } from "./connection.ts";
+import { type Connect, closeOn, operandsOf, RejectedError, routeRequest, type TlsFields } from "./connection.ts";
 import { expand } from "./variables.ts";
 
 interface RequestTemplate {
@@ -27,8 +27,10 @@ const MISMATCH = new Set([409, 412]);
 const BODY_BYTES_MAX = 8 * 1024 * 1024;
 const EXCERPT_LENGTH = 100;
 
-export const connectHttp: Connect<HttpConfig> = async (config, { model, signal }) => {
-  const transport = createNodeHttp(config.url, config.tls ?? {});
+export const connectHttp: Connect<HttpConfig> = async (config, { model, first, signal }) => {
+  const transport = createNodeHttp(routeRequest(config.url, first).href, config.tls ?? {});
+  // Node.js also expects this name in a replica's certificate.
+  const { host } = new URL(config.url);
   closeOn(signal, () => transport.close());
   return {
     async execute(invocation) {
@@ -38,7 +40,7 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, signal }
       if (!template) throw new RejectedError(`there is no request for ${f}`);
       const { written, expected } = operandsOf(invocation);
       const fill = (text: string) => expand(text, { KEY: key, VALUE: written, EXPECTED: expected });
-      const headers = Object.fromEntries(Object.entries(config.headers ?? {}).map(([name, value]) => [name, fill(value)]));
+      const headers = Object.fromEntries(Object.entries({ host, ...config.headers }).map(([name, value]) => [name, fill(value)]));
       const body = template.body === undefined ? {} : { body: Buffer.from(fill(template.body)) };
       const request = { method: template.method, path: fill(template.path), headers, ...body, timeout_ms: 0 };
       const response = await transport.request(request).catch((error) => {

@@ -1,7 +1,7 @@
 // A set is a stream in file storage, with one message for each element.
-import { JetStreamApiCodes, JetStreamApiError, type JetStreamManager, jetstream, jetstreamManager } from "@nats-io/jetstream";
+import { AckPolicy, JetStreamApiCodes, JetStreamApiError, type JetStreamManager, jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
-import { type Connect, closeOn, operandsOf, type TlsFields, tlsOptions, toInteger } from "./connection.ts";
+import { type Connect, closeOn, memberTlsOptions, operandsOf, routeRequest, type TlsFields, tlsOptions, toInteger } from "./connection.ts";
 
 interface NatsConfig {
   servers: string[];
@@ -13,10 +13,15 @@ interface NatsConfig {
 }
 
 const CONCURRENT_READS = 100;
+/** With five replicas, this many random placements miss one of them once in 800 times. The read is then repeated. */
+const MAX_PLACEMENTS = 30;
 
 export const connectNats: Connect<NatsConfig> = async ({ servers, replicas, username, password, token, tls }, { first, signal }) => {
   const credentials = { ...(username && { user: username }), ...(password && { pass: password }), ...(token && { token }) };
-  const connection = await connect({ servers, reconnect: false, ...credentials, ...(tls && { tls: tlsOptions(tls) }) });
+  const target = first.replica
+    ? { servers: routeRequest(servers[0] ?? "", first).host, ...(tls && { tls: memberTlsOptions(tls, servers) }) }
+    : { servers, ...(tls && { tls: tlsOptions(tls) }) };
+  const connection = await connect({ ...target, reconnect: false, ...credentials });
   closeOn(signal, () => void connection.close());
   const manager = await jetstreamManager(connection, { checkAPI: false });
   const stream = first.key;
@@ -27,6 +32,7 @@ export const connectNats: Connect<NatsConfig> = async ({ servers, replicas, user
   const node = connection.info?.server_name;
   return {
     async execute(invocation) {
+      if (first.replica) return { value: await readCopy(manager, stream, node) };
       if (invocation.f === "read") return { node, value: await readAll(manager, stream) };
       await jetstream(connection).publish(stream, operandsOf(invocation).written);
       return { node };
@@ -45,4 +51,28 @@ async function readAll({ streams }: JetStreamManager, stream: string): Promise<n
     values.push(...messages.flatMap((message) => (message ? [toInteger(message.string())] : [])));
   }
   return values;
+}
+
+/** Reads one server's copy. A consumer reads that of the server on which it is placed, which JetStream chooses at random. */
+async function readCopy(manager: JetStreamManager, stream: string, server: string | undefined): Promise<number[]> {
+  const { cluster } = await manager.streams.info(stream);
+  // It is the leader, or has no copy and forwards its clients' requests.
+  if (!cluster?.replicas?.some(({ name }) => name === server)) return readAll(manager, stream);
+
+  for (let i = 0; i < MAX_PLACEMENTS; i++) {
+    const info = await manager.consumers.add(stream, { ack_policy: AckPolicy.None, mem_storage: true });
+    try {
+      if (info.cluster?.leader !== server) continue;
+      if (info.num_pending === 0) return [];
+
+      const consumer = manager.jetstream().consumers.getConsumerFromInfo(info);
+      const values: number[] = [];
+      for await (const message of await consumer.fetch({ max_messages: info.num_pending })) values.push(toInteger(message.string()));
+      if (values.length < info.num_pending) throw new Error(`${server} delivered ${values.length} of its ${info.num_pending} messages`);
+      return values;
+    } finally {
+      await manager.consumers.delete(stream, info.name);
+    }
+  }
+  throw new Error(`JetStream placed no consumer on ${server}`);
 }

@@ -4,6 +4,7 @@ import { Client, DatabaseError } from "pg";
 import {
   type Connect,
   closeOn,
+  hasElements,
   operandsOf,
   RejectedError,
   type Result,
@@ -33,6 +34,7 @@ const PRIMARY = "host(inet_server_addr()) AS node, left(pg_walfile_name(pg_curre
  * Others, such as an administrator's shutdown, can also interrupt the wait for a standby after the commit.
  */
 const ROLLED_BACK = /^(25006|40001|40P01|42...)$/;
+const UNDEFINED_TABLE = "42P01";
 
 interface Row {
   value?: string;
@@ -40,18 +42,27 @@ interface Row {
   term?: string;
 }
 
-export const connectPostgres: Connect<PostgresConfig> = async ({ username, tls, ...address }, { model, singlePrimary, signal }) => {
-  const client = new Client({ ...address, user: username, ssl: tls ? tlsOptions(tls) : false, application_name: "flotilla" });
+export const connectPostgres: Connect<PostgresConfig> = async ({ username, tls, ...address }, { model, singlePrimary, first, signal }) => {
+  const replica = first.replica && { host: first.replica, port: first.port ?? address.port };
+  const client = new Client({
+    ...address,
+    ...replica,
+    user: username,
+    ssl: tls ? tlsOptions(tls, address.host) : false,
+    application_name: "flotilla",
+  });
   client.on("error", () => {}); // the next query fails, too
   closeOn(signal, () => client.connection.stream.destroy());
   await client.connect();
-  await client.query(CREATE_TABLES);
+  if (!replica) await client.query(CREATE_TABLES);
   return {
     async execute(invocation) {
       const [text, ...values] = statementOf(invocation, model, singlePrimary ? `RETURNING value, ${PRIMARY}` : "RETURNING value");
       try {
         return resultOf(invocation, model, (await client.query<Row>(text, [invocation.key, ...values])).rows);
       } catch (error) {
+        // The replica has not even received the table.
+        if (replica && error instanceof DatabaseError && error.code === UNDEFINED_TABLE) return resultOf(invocation, model, []);
         throw error instanceof DatabaseError && ROLLED_BACK.test(error.code ?? "")
           ? new RejectedError(error.message, { cause: error })
           : error;
@@ -81,13 +92,13 @@ function statementOf(invocation: Invocation, model: ModelName, returning: string
     case "cas":
       return [`UPDATE flotilla_values SET value = $3 WHERE key = $1 AND value = $2 ${returning}`, expected, written];
     case "read":
-      return [`SELECT value FROM ${model === "set" ? "flotilla_elements" : "flotilla_values"} WHERE key = $1`];
+      return [`SELECT value FROM ${hasElements(model) ? "flotilla_elements" : "flotilla_values"} WHERE key = $1`];
   }
 }
 
 function resultOf({ f }: Invocation, model: ModelName, rows: readonly Row[]): Result {
   const [row] = rows;
-  if (f === "read" && model === "set") return { value: rows.map(({ value }) => toInteger(value)) };
+  if (f === "read" && hasElements(model)) return { value: rows.map(({ value }) => toInteger(value)) };
   if (f === "read" || f === "dequeue") return { value: toIntegerOrNull(row?.value) };
   if (!row && f !== "cas") throw new Error("no row was written");
   return { isMismatch: !row, node: row?.node, term: row?.term };

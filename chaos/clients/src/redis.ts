@@ -5,6 +5,7 @@ import { Redis, type RedisOptions } from "ioredis";
 import {
   type Connect,
   closeOn,
+  hasElements,
   operandsOf,
   RejectedError,
   type Result,
@@ -43,7 +44,7 @@ const NO_RETRIES = {
 export const connectRedis: Connect<RedisConfig> = async (config, { model, client, singlePrimary, first, signal }) => {
   const { host, port, username, password, sentinel, waitForReplicas } = config;
   const tls = config.tls && { tls: tlsOptions(config.tls) };
-  if (sentinel && first.final) await requireAgreement(config, sentinel, signal);
+  if (sentinel && first.final && !first.replica) await requireAgreement(config, sentinel, signal);
   const viaSentinel = sentinel && {
     sentinels: [{ host, port: sentinel.port }],
     name: sentinel.masterName,
@@ -52,12 +53,17 @@ export const connectRedis: Connect<RedisConfig> = async (config, { model, client
     ...(sentinel.password && { sentinelPassword: sentinel.password }),
     ...(tls && { sentinelTLS: tls.tls, enableTLSForSentinelMode: true }),
   };
-  const redis = await open(
-    { ...(viaSentinel ?? { host, port }), ...(username && { username }), ...(password && { password }), ...tls },
-    signal,
-  );
+  const common = { ...(username && { username }), ...(password && { password }), ...tls };
+  const openPrimary = () => open({ ...(viaSentinel ?? { host, port }), ...common }, signal);
+  const openReplica = async (ip: string) => {
+    // Only Sentinel knows the servers' port, and their certificates don't have its name.
+    if (sentinel) return open({ ...common, host: ip, port: first.port ?? (await openPrimary()).stream.remotePort ?? port }, signal);
+    return open({ ...common, host: ip, port: first.port ?? port, ...(config.tls && { tls: tlsOptions(config.tls, host) }) }, signal);
+  };
+
+  const redis = await (first.replica ? openReplica(first.replica) : openPrimary());
   // A replica may not have caught up yet.
-  if (first.final && (await redis.role())[0] !== "master") throw new Error(`${host} leads to a replica`);
+  if (first.final && !first.replica && (await redis.role())[0] !== "master") throw new Error(`${host} leads to a replica`);
   return {
     async execute(invocation) {
       const node = redis.stream.remoteAddress;
@@ -122,7 +128,7 @@ function commandOf(invocation: Invocation, model: ModelName): Command {
     case "cas":
       return ["EVAL", COMPARE_AND_SWAP, "1", key, expected, written];
     case "read":
-      return model === "set" ? ["LRANGE", key, "0", "-1"] : ["GET", key];
+      return hasElements(model) ? ["LRANGE", key, "0", "-1"] : ["GET", key];
   }
 }
 

@@ -112,3 +112,22 @@ test("a Redis write only fails with an error that Redis sends before it changes 
     { type: "ok", node: "127.0.0.1" },
   ]);
 });
+
+test("a read of a replica goes to that server under the Service's name, and the next operation doesn't", async (t) => {
+  const listen = async (body: string) => {
+    const server = createServer(({ headers }, response) => response.end(headers.host?.startsWith("localhost:") ? body : ""));
+    t.after(() => server.close());
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    return (server.address() as AddressInfo).port;
+  };
+  const request = { method: "GET", path: "/" };
+  const config = { url: `http://localhost:${await listen("[1]")}`, write: request, read: request };
+  const context = { model: "set", client: 0, singlePrimary: false } as const;
+
+  const reads = [{ f: "read" }, { f: "read", replica: "127.0.0.1", port: await listen("[]") }, { f: "read" }];
+  assert.deepEqual(await completions(reads, (first, signal) => connectHttp(config, { ...context, first, signal })), [
+    { type: "ok", value: [1] },
+    { type: "ok", value: [], node: "127.0.0.1" },
+    { type: "ok", value: [1] },
+  ]);
+});

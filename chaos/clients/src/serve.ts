@@ -1,6 +1,6 @@
 import { type Clock, errorMessage, raceTimeout } from "@flotilla/base";
-import type { Invocation, Outcome } from "@flotilla/checkers";
-import { type Connection, RejectedError } from "./connection.ts";
+import type { Outcome } from "@flotilla/checkers";
+import { type Connection, RejectedError, type Request } from "./connection.ts";
 
 /** A final read returns all data. The runner waits ten seconds longer than the workload's timeout. */
 const FINAL_READ_EXTRA_MS = 7000;
@@ -8,7 +8,7 @@ const FINAL_READ_EXTRA_MS = 7000;
 export interface ServeDeps {
   clock: Clock;
   timeout_ms: number;
-  connect: (first: Invocation, signal: AbortSignal) => Promise<Connection>;
+  connect: (first: Request, signal: AbortSignal) => Promise<Connection>;
   print: (line: string) => void;
 }
 
@@ -16,8 +16,15 @@ export interface ServeDeps {
 export async function serve(lines: AsyncIterable<string>, { clock, timeout_ms, connect, print }: ServeDeps): Promise<void> {
   let connection: Connection | undefined;
   let lifetime = new AbortController();
+  let replica: string | undefined;
+  const disconnect = () => {
+    lifetime.abort();
+    lifetime = new AbortController();
+    connection = undefined;
+  };
+
   for await (const line of lines) {
-    const { index, ...invocation }: Invocation & { index: number } = JSON.parse(line);
+    const { index, ...invocation }: Request & { index: number } = JSON.parse(line);
     const complete = (type: Outcome, fields: object) => print(JSON.stringify({ type, index, ...fields }));
     const limit_ms = timeout_ms + (invocation.final ? FINAL_READ_EXTRA_MS : 0);
     const deadline_ms = clock.monotonic() + limit_ms;
@@ -25,16 +32,17 @@ export async function serve(lines: AsyncIterable<string>, { clock, timeout_ms, c
       raceTimeout(clock, deadline_ms - clock.monotonic(), promise, () => {
         throw new Error(`no ${what} within ${limit_ms} ms`);
       });
+
+    if (connection && invocation.replica !== replica) disconnect();
+    replica = invocation.replica;
     try {
       connection ??= await withDeadline(connect(invocation, lifetime.signal), "connection");
       const { isMismatch, ...result } = await withDeadline(connection.execute(invocation), "response");
-      complete(isMismatch ? "fail" : "ok", result);
+      complete(isMismatch ? "fail" : "ok", { ...result, ...(replica && { node: replica }) });
     } catch (error) {
       const hadNoEffect = !connection || invocation.f === "read" || error instanceof RejectedError;
       complete(hadNoEffect ? "fail" : "info", { error: errorMessage(error) || String(error) });
-      lifetime.abort();
-      lifetime = new AbortController();
-      connection = undefined;
+      disconnect();
     }
   }
   lifetime.abort();

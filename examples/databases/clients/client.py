@@ -7,9 +7,14 @@ import sys
 import urllib.request
 
 
-def call(method, **fields):
+def call(method, replica=None, **fields):
     body = {name: base64.b64encode(str(value).encode()).decode() for name, value in fields.items()}
-    with urllib.request.urlopen(f"{os.environ['URL']}/v3/kv/{method}", json.dumps(body).encode(), timeout=2) as response:
+    url = os.environ["URL"]
+    if replica:
+        # A serializable read returns the member's own copy.
+        url = f"http://{replica}:2379"
+        body["serializable"] = True
+    with urllib.request.urlopen(f"{url}/v3/kv/{method}", json.dumps(body).encode(), timeout=2) as response:
         return json.load(response)
 
 
@@ -19,7 +24,8 @@ for line in sys.stdin:
         if operation["f"] == "write":
             call("put", key=operation["key"], value=operation["value"])
         else:
-            found = call("range", key=operation["key"]).get("kvs")
+            operation["node"] = operation.get("replica")
+            found = call("range", operation["node"], key=operation["key"]).get("kvs")
             operation["value"] = int(base64.b64decode(found[0]["value"])) if found else None
         operation["type"] = "ok"
     except OSError as error:

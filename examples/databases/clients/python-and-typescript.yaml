@@ -11,12 +11,14 @@ spec:
       image: python:3.11-slim
       files: [client.py]
       command: [python3, client.py]
+      replicas: {labelSelector: app=etcd}
       env: [{name: URL, value: "http://etcd:2379"}]
     - name: typescript
       namespace: etcd
       # Without an image, `node` is the Node.js 24 that Flotilla runs on.
       files: [client.ts]
       command: [node, client.ts]
+      replicas: {labelSelector: app=etcd}
       env: [{name: URL, value: "http://etcd:2379"}]
   faults:
     entry: kill

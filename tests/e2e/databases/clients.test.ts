@@ -74,6 +74,10 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
         };
         for (let i = 0; i < 30; i++) assert.equal((await perform(generator.next())).type, "ok");
         if (model === "register") assert.equal((await perform({ f: "cas", key: `${first.key}-1`, value: [998, 999] })).type, "fail");
+        const [{ key } = first] = generator.finalOperations();
+        const ofReplica = { ...first, key, replica: "127.0.0.1" };
+        const replica = await connect({ ...config, tls } as never, { ...context, first: ofReplica });
+        assert.deepEqual((await replica.execute(ofReplica)).value, (await connection.execute({ ...first, key })).value);
         for (const final of generator.finalOperations()) while ((await perform(final)).value !== null && final.f === "dequeue");
       } finally {
         lifetime.abort();

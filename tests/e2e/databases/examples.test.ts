@@ -15,6 +15,7 @@ const RUNS = Number(process.env["FLOTILLA_TEST_RUNS"] ?? 1);
 assert.ok(Number.isInteger(RUNS) && RUNS >= 1, "FLOTILLA_TEST_RUNS must be a positive integer");
 
 const VALID = /^ {2}[-\w]+: valid /m;
+const ALL_REPLICAS = /read back through \d clients and from \w+-0, \w+-1, \w+-2/;
 const INTERRUPTED = / s {2}[-\w]+: \w+ (failed|has an unknown outcome): /;
 const lost = (circumstances: string) => new RegExp(`^FAILED: \\d+ of \\d+ acknowledged writes? (was|were) lost ${circumstances}`, "m");
 
@@ -82,7 +83,7 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
     expectVerdict(title, example, 1, [finding], before);
 
   describeSystem("redis", () => {
-    passes("a kill of a replica loses no write", "redis/replica-killed.yaml", /redis has 2 of 3 pods ready/);
+    passes("a kill of a replica loses no write", "redis/replica-killed.yaml", /redis has 2 of 3 pods ready/, ALL_REPLICAS);
     fails("a split brain loses writes", "redis/split-brain.yaml", lost("while redis-\\d was partitioned from redis-\\d and "));
   });
 
@@ -114,19 +115,19 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
         await kubectl("wait", "endpoints/patroni-sync", "--for=create", "--timeout=5m");
         await kubectl("wait", "endpoints/patroni-sync", "--for=jsonpath={.metadata.annotations.sync_standby}", "--timeout=5m");
       });
-      passes("a partition loses no commit", example, INTERRUPTED);
+      passes("a partition loses no commit", example, INTERRUPTED, ALL_REPLICAS);
       passes("a power failure of the primary's node loses no commit", "patroni/power-failure.yaml", INTERRUPTED);
     });
   });
 
   describeSystem("etcd", () => {
     fails("serializable reads are stale", "etcd/serializable-reads.yaml", /^FAILED: .* out of date while etcd-\d was partitioned/m);
-    passes("it is linearizable under partitions, kills and power failures", "etcd/linearizable.yaml", INTERRUPTED);
+    passes("it is linearizable under partitions, kills and power failures", "etcd/linearizable.yaml", INTERRUPTED, ALL_REPLICAS);
     passes("clients in Python and TypeScript", "clients/python-and-typescript.yaml");
   });
 
   describeSystem("nats", () => {
-    passes("a kill of the stream's leader loses no message", "nats/leader-killed.yaml", INTERRUPTED);
+    passes("a kill of the stream's leader loses no message", "nats/leader-killed.yaml", INTERRUPTED, ALL_REPLICAS);
     fails("a power failure of all servers loses messages", "nats/power-failure.yaml", lost("when worker1, worker2 and worker3 lost power"));
   });
 });

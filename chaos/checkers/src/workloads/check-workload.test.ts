@@ -40,13 +40,16 @@ test("a counter", () => {
   const increments = ["ok increment 1", "ok increment 1", "info increment 1", "fail increment 1"];
   assert.deepEqual(findings("counter", "ok read null", ...increments, "ok read 2", "ok final read 3"), []);
   assert.deepEqual(findings("counter", ...increments, "ok final read 1"), ["at least 1 of 2 acknowledged increments was lost"]);
-  assert.deepEqual(findings("counter", ...increments, "ok read 1", "ok final read 2"), ["1 of 2 reads missed acknowledged increments"]);
+  assert.deepEqual(findings("counter", ...increments, "ok read 1", "ok final read 3"), ["1 of 2 reads missed acknowledged increments"]);
+  assert.match(findings("counter", ...increments, "ok final read 2").join(), /^unproven: 1 increment with an unknown outcome could hide/);
   assert.deepEqual(findings("counter", ...increments, "ok final read 4"), ["1 of 1 reads counted more increments than were made"]);
 });
 
-test("a queue: each dequeue with an unknown outcome excuses one missing message", () => {
+test("a queue: each dequeue with an unknown outcome may have taken one missing message, or hide its loss", () => {
   const enqueues = ["ok enqueue 1", "ok enqueue 2"];
-  assert.deepEqual(findings("queue", ...enqueues, "info dequeue", "ok final dequeue 2", "ok final dequeue null"), []);
+  assert.deepEqual(findings("queue", ...enqueues, "info dequeue", "ok final dequeue 2", "ok final dequeue null"), [
+    "unproven: 1 acknowledged message was never delivered; 1 dequeue with an unknown outcome could hide that loss",
+  ]);
   assert.deepEqual(findings("queue", ...enqueues, "info dequeue", "ok final dequeue null"), [
     "at least 1 of 2 acknowledged messages was lost",
   ]);
@@ -55,8 +58,10 @@ test("a queue: each dequeue with an unknown outcome excuses one missing message"
 });
 
 test("a register", () => {
-  assert.deepEqual(findings("register", "info write 1", "ok write 2", "ok read 2", "ok final read 1"), []);
-  assert.deepEqual(findings("register", "info write 1", "info cas [1,2]", "ok write 3", "ok final read 2"), []);
+  const ambiguous = ["unproven: 1 write with an unknown outcome either took effect late, or acknowledged writes that followed were lost"];
+  assert.deepEqual(findings("register", "info write 1", "ok write 2", "info write 3", "ok final read 3"), []);
+  assert.deepEqual(findings("register", "info write 1", "ok write 2", "ok read 2", "ok final read 1"), ambiguous);
+  assert.deepEqual(findings("register", "info write 1", "info cas [1,2]", "ok write 3", "ok final read 2"), ambiguous);
   assert.deepEqual(findings("register", "ok write 1", "ok write 2", "ok read 1", "ok final read 2"), [
     "1 of 2 reads returned data that was up to 90 ms out of date",
   ]);
@@ -162,10 +167,14 @@ function simulate(model: ModelName, random: Random, hasTimeouts: boolean, bug?: 
 }
 
 for (const model of MODELS) {
-  test(`a correct ${model} is valid, whatever becomes of the operations with an unknown outcome`, () => {
+  test(`a correct ${model} has no anomaly, and only operations with an unknown outcome can leave it unproven`, () => {
     for (let seed = 1; seed <= 20; seed++) {
       const { anomalies, unproven } = checkWorkload(simulate(model, seededRandom(seed), true), { model });
-      assert.deepEqual([...anomalies, ...unproven], [], `seed ${seed}`);
+      const unexplained = unproven.filter((reason) => model === "set" || !/\d+ \w+ with an unknown outcome/.test(reason));
+      assert.deepEqual([...anomalies, ...unexplained], [], `seed ${seed}`);
+
+      const certain = checkWorkload(simulate(model, seededRandom(seed), false), { model });
+      assert.deepEqual([...certain.anomalies, ...certain.unproven], [], `seed ${seed}`);
     }
   });
 

@@ -1,3 +1,4 @@
+import { findDivergence } from "./convergence.ts";
 import { checkCounter } from "./counter.ts";
 import { type CheckResult, type History, isOk, isWrite, type ModelName, type Outcome, type Period } from "./history.ts";
 import { checkQueue } from "./queue.ts";
@@ -35,37 +36,43 @@ export interface WorkloadVerdict extends CheckResult {
 
 /**
  * Runs all checkers that apply to a history, which is in the order of its completions. The worst anomaly comes first.
- * @param firstFault_ms downtime before this doesn't count
+ * @param sinceMs downtime before this doesn't count
  */
-export function checkWorkload(history: History, guarantees: Guarantees, firstFault_ms = -Infinity): WorkloadVerdict {
+export function checkWorkload(history: History, guarantees: Guarantees, sinceMs = -Infinity): WorkloadVerdict {
   const { model, allowDuplicates, singlePrimary } = guarantees;
   const results = [CHECKERS[model](history), ...(singlePrimary ? [checkSinglePrimary(history)] : [])];
-  const anomalies = results.flatMap((result) => result.anomalies).filter(({ kind }) => !(allowDuplicates && kind === "duplicated"));
+  const anomalies = [...findDivergence(history, model), ...results.flatMap((result) => result.anomalies)]
+    .filter(({ kind }) => !(allowDuplicates && kind === "duplicated"))
+    .sort((a, b) => Number(b.kind === "lost") - Number(a.kind === "lost"));
   const writes = { ok: 0, fail: 0, info: 0 };
   for (const { type } of history.filter(isWrite)) writes[type]++;
   const unproven = [...(writes.ok === 0 ? ["no write was acknowledged"] : []), ...results.flatMap((result) => result.unproven)];
   const lostWindow = anomalies.find(({ kind }) => kind === "lost")?.period;
-  const outage = longestOutage(history, firstFault_ms);
+  const outage = longestOutage(history, sinceMs);
   const downtime_ms = outage ? outage.to_ms - outage.from_ms : 0;
   return { anomalies, unproven, writes, downtime_ms, ...(outage && { outage }), ...(lostWindow && { lostWindow }) };
 }
 
-/** An outage begins with the first write that is pending after an acknowledgment, and ends with the next one or with the last write. */
+/**
+ * An outage begins with the first operation that is pending after an acknowledged write, and ends with the next one or with the history.
+ * Reads count until one succeeds, because a client that waits for a read can't try to write.
+ */
 function longestOutage(history: History, since_ms: number): Period | undefined {
-  // A compare-and-swap that fails without an error has only found another value.
-  const writes = history.filter(
-    (operation) => isWrite(operation) && !(operation.f === "cas" && operation.type === "fail" && operation.error === undefined),
-  );
   let longest: Period | undefined;
   let acknowledged_ms = since_ms;
   let waitingSince_ms = Infinity;
-  for (const write of writes) {
-    waitingSince_ms = Math.min(waitingSince_ms, Math.max(acknowledged_ms, write.invoked_ms));
-    if (write.completed_ms - waitingSince_ms > (longest ? longest.to_ms - longest.from_ms : 0))
-      longest = { from_ms: waitingSince_ms, to_ms: write.completed_ms };
-    if (!isOk(write)) continue;
-    acknowledged_ms = Math.max(since_ms, write.completed_ms);
-    waitingSince_ms = Infinity;
+  let hasWriteFailed = false;
+
+  for (const operation of history.filter(({ final }) => !final)) {
+    waitingSince_ms = Math.min(waitingSince_ms, Math.max(acknowledged_ms, operation.invoked_ms));
+    if (operation.completed_ms - waitingSince_ms > (longest ? longest.to_ms - longest.from_ms : 0))
+      longest = { from_ms: waitingSince_ms, to_ms: operation.completed_ms };
+
+    // A compare-and-swap that fails without an error has only found another value.
+    const isMismatch = operation.f === "cas" && operation.type === "fail" && operation.error === undefined;
+    if (isWrite(operation) && !isMismatch) hasWriteFailed = !isOk(operation);
+    if (isWrite(operation) && isOk(operation)) acknowledged_ms = Math.max(since_ms, operation.completed_ms);
+    if ((isOk(operation) || isMismatch) && !hasWriteFailed) waitingSince_ms = Infinity;
   }
   return longest;
 }

@@ -4,18 +4,20 @@ import {
   type CheckResult,
   type ClientOperation,
   type History,
-  isFinalRead,
   isOk,
+  lastFinalReads,
   NO_FINAL_READ,
   partitionPoint,
+  withoutReplicaReads,
 } from "./history.ts";
-import { lostOf } from "./wording.ts";
+import { countUnknown, lostOf } from "./wording.ts";
 
 /**
  * Checks a counter that starts at 0 and that each `increment` raises by 1, like Jepsen's `checker/counter`. A `read` must include every
  * increment that was acknowledged before it began, and may include every one that began before it ended and didn't fail.
  *
- * Increments are indistinguishable, so one with an unknown outcome can hide a lost one. A set is the stricter test.
+ * Increments are indistinguishable, so one with an unknown outcome can hide a lost one. Only a final count that includes
+ * all of them proves that none was lost. A set doesn't have this weakness.
  */
 export function checkCounter(history: History): CheckResult {
   const increments = history.filter(({ f, type }) => f === "increment" && type !== "fail");
@@ -23,10 +25,10 @@ export function checkCounter(history: History): CheckResult {
   const possible = increments.sort((a, b) => a.invoked_ms - b.invoked_ms);
   const lowest = (read: ClientOperation) => partitionPoint(acknowledged, ({ completed_ms }) => completed_ms < read.invoked_ms);
   const highest = (read: ClientOperation) => partitionPoint(possible, ({ invoked_ms }) => invoked_ms <= read.completed_ms);
-  const reads = history.filter((operation) => operation.f === "read" && isOk(operation));
+  const reads = withoutReplicaReads(history).filter((operation) => operation.f === "read" && isOk(operation));
   const tooLow = reads.filter((read) => countOf(read) < lowest(read));
   const tooHigh = reads.filter((read) => countOf(read) > highest(read));
-  const final = history.findLast(isFinalRead);
+  const [final] = [...lastFinalReads(reads)].sort((a, b) => countOf(b) - countOf(a));
   const anomalies: Anomaly[] = [];
   if (final && tooLow.includes(final)) {
     const count = lostOf(lowest(final) - countOf(final), lowest(final), "increment");
@@ -36,7 +38,15 @@ export function checkCounter(history: History): CheckResult {
     anomalies.push(...anomalyOf("stale", tooLow, `${tooLow.length} of ${reads.length} reads missed acknowledged increments`));
   }
   anomalies.push(...anomalyOf("unexpected", tooHigh, `${tooHigh.length} of ${reads.length} reads counted more increments than were made`));
-  return { anomalies, unproven: final ? [] : [NO_FINAL_READ] };
+  if (!final) return { anomalies, unproven: [NO_FINAL_READ] };
+
+  const hidden = Math.min(highest(final) - countOf(final), lowest(final));
+  if (hidden <= 0 || tooLow.includes(final)) return { anomalies, unproven: [] };
+  const unknown = countUnknown(highest(final) - lowest(final), "increment");
+  return {
+    anomalies,
+    unproven: [`${unknown} could hide the loss of up to ${hidden} of ${lowest(final)} acknowledged ones; the model set can tell`],
+  };
 }
 
 /** A counter that doesn't exist yet is 0. */

@@ -31,6 +31,8 @@ export interface ClientOperation extends Invocation {
   /** No earlier than the client got its response, or gave up. */
   readonly completed_ms: number;
   readonly error?: string;
+  /** The replica whose own copy a final `read` was asked for. For a queue, it returns the waiting messages. */
+  readonly replica?: string;
   /** The server that responded. */
   readonly node?: string;
   /** Changes each time that the server becomes the primary, like Raft's term or PostgreSQL's timeline. */
@@ -41,7 +43,7 @@ export type History = readonly ClientOperation[];
 
 /** Something that no correct system can do, whatever became of the operations with an unknown outcome. */
 export interface Anomaly {
-  readonly kind: "lost" | "duplicated" | "resurrected" | "unexpected" | "stale" | "not-linearizable" | "two-primaries";
+  readonly kind: "lost" | "diverged" | "duplicated" | "resurrected" | "unexpected" | "stale" | "not-linearizable" | "two-primaries";
   /** A sentence without a period: "443 of 570 acknowledged writes were lost". */
   readonly summary: string;
   /** The operations that show it. */
@@ -64,6 +66,17 @@ export interface CheckResult {
 export const isOk = ({ type }: ClientOperation): boolean => type === "ok";
 export const isWrite = ({ f }: Invocation): boolean => f !== "read" && f !== "dequeue";
 export const isFinalRead = (operation: ClientOperation): boolean => isOk(operation) && operation.f === "read" && operation.final === true;
+
+/** Whose view of the data an operation shows. */
+export const readerName = ({ replica, client }: ClientOperation): string => replica ?? client;
+
+/** The last successful final read of each client and replica, in the history of one key. */
+export const lastFinalReads = (history: History): History => [
+  ...new Map(history.filter(isFinalRead).map((read) => [readerName(read), read])).values(),
+];
+
+/** A replica may lag, so a model's guarantees only apply to what clients get in their usual way. */
+export const withoutReplicaReads = (history: History): History => history.filter(({ replica }) => replica === undefined);
 
 export const NO_FINAL_READ = "no final read succeeded, so it is unknown whether writes were lost";
 

@@ -1,4 +1,5 @@
 export { checkWorkload, type Guarantees, type WorkloadVerdict } from "./check-workload.ts";
+export { findDivergence } from "./convergence.ts";
 export { checkCounter } from "./counter.ts";
 export { OperationGenerator } from "./generator.ts";
 export type { Anomaly, CheckResult, ClientOperation, History, Invocation, ModelName, Outcome, Period, Value } from "./history.ts";

@@ -1,12 +1,13 @@
 import { groupBy } from "@flotilla/base";
-import { anomalyOf, type CheckResult, type History, isOk } from "./history.ts";
-import { countWas, lostOf, neverWritten } from "./wording.ts";
+import { type Anomaly, anomalyOf, type CheckResult, type History, isOk } from "./history.ts";
+import { countUnknown, countWas, lostOf, neverWritten } from "./wording.ts";
 
 /**
  * Checks that every message of a queue is delivered exactly once, in any order, like Jepsen's `checker/total-queue`. Clients `enqueue`
  * unique integers and `dequeue` them. A final dequeue that returns null shows that the queue is drained.
  *
- * Each dequeue with an unknown outcome may have consumed one message, so that many may be missing without having been lost.
+ * Each dequeue with an unknown outcome may have consumed one message, so if no more than that are missing, the history
+ * proves neither that they were lost nor that they weren't.
  */
 export function checkQueue(history: History): CheckResult {
   const enqueues = history.filter(({ f }) => f === "enqueue");
@@ -25,13 +26,36 @@ export function checkQueue(history: History): CheckResult {
   const resurrected = enqueues.filter(({ type, value }) => type === "fail" && deliveries.has(value));
   const attempted = new Set(enqueues.map(({ value }) => value));
   const unexpected = received.filter(({ value }) => !attempted.has(value));
+
+  const unproven = drained ? [] : ["the queue was not drained in the end, so it is unknown whether messages were lost"];
+  if (missing.length > 0 && lost.length === 0) {
+    unproven.push(
+      `${countWas(missing.length, "acknowledged message")} never delivered; ${countUnknown(excused, "dequeue")} could hide that loss`,
+    );
+  }
+
   return {
     anomalies: [
       ...anomalyOf("lost", lost, lostSummary),
+      ...findBlindClients(dequeues, acknowledged),
       ...anomalyOf("resurrected", resurrected, `${countWas(resurrected.length, "message")} reported as failed, but delivered`),
       ...anomalyOf("duplicated", repeated.flat(), `${countWas(repeated.length, "message")} delivered more than once`),
       ...anomalyOf("unexpected", unexpected, neverWritten(unexpected.map(({ value }) => value))),
     ],
-    unproven: drained ? [] : ["the queue was not drained in the end, so it is unknown whether messages were lost"],
+    unproven,
   };
+}
+
+/** Finds the clients for which the queue was empty in the end, although others received acknowledged messages afterward. */
+function findBlindClients(dequeues: History, acknowledged: History): Anomaly[] {
+  const messages = new Set(acknowledged.map(({ value }) => value));
+  const finals = dequeues.filter((dequeue) => dequeue.final && isOk(dequeue));
+
+  return [...groupBy(finals, ({ client }) => client)].flatMap(([client, own]): Anomaly[] => {
+    const last = own.at(-1);
+    if (last?.value !== null) return [];
+    const later = finals.filter(({ value, invoked_ms }) => messages.has(value) && invoked_ms >= last.completed_ms);
+    const summary = `${client} did not converge (${countWas(later.length, "message")} delivered after it had found the queue empty)`;
+    return later.length > 0 ? [{ kind: "diverged", summary, operations: [last] }] : [];
+  });
 }

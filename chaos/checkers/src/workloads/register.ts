@@ -14,7 +14,9 @@ import {
   partitionPoint,
   periodOf,
   type Value,
+  withoutReplicaReads,
 } from "./history.ts";
+import { countUnknown } from "./wording.ts";
 
 const STEPS_MAX = 2_000_000;
 
@@ -24,7 +26,7 @@ const isOkRead = (operation: ClientOperation): boolean => operation.f === "read"
 
 /** Checks that each key is linearizable. Stale reads are looked for first, because they are cheap to find and easy to understand. */
 export function checkRegister(history: History, steps_max = STEPS_MAX): CheckResult {
-  const keys = [...groupBy(history, ({ key }) => key).values()];
+  const keys = [...groupBy(withoutReplicaReads(history), ({ key }) => key).values()];
   const isUnread = (operations: History) => operations.some(isWrite) && !operations.some(isFinalRead);
   const unproven = keys.length === 0 || keys.some(isUnread) ? [NO_FINAL_READ] : [];
   const stale = findStaleReads(history);
@@ -42,7 +44,19 @@ export function checkRegister(history: History, steps_max = STEPS_MAX): CheckRes
     };
     return { anomalies: [anomaly], unproven };
   }
+
+  const suspects = keys.filter(mayBeRolledBack).length;
+  if (suspects > 0)
+    unproven.push(`${countUnknown(suspects, "write")} either took effect late, or acknowledged writes that followed were lost`);
   return { anomalies: [], unproven: isUndecided ? [...unproven, `the linearizability check gave up after ${steps_max} steps`] : unproven };
+}
+
+/** Whether a key ends with the value of a write that its client had given up on before another was acknowledged. */
+function mayBeRolledBack(operations: History): boolean {
+  const final = operations.findLast(isFinalRead);
+  const writes = operations.filter(isWrite);
+  const source = writes.find((write) => write.type === "info" && writtenBy(write) === final?.value);
+  return source !== undefined && writes.some((write) => isOk(write) && write.invoked_ms > source.completed_ms);
 }
 
 /**
@@ -52,11 +66,11 @@ export function checkRegister(history: History, steps_max = STEPS_MAX): CheckRes
  *                        |---age---|
  */
 export function findStaleReads(history: History): Anomaly[] {
-  const stale = [...groupBy(history, ({ key }) => key).values()].flatMap(staleReadsOfKey);
+  const stale = [...groupBy(withoutReplicaReads(history), ({ key }) => key).values()].flatMap(staleReadsOfKey);
   if (stale.length === 0) return [];
   const age_ms = stale.reduce((oldest, { read, missed }) => Math.max(oldest, read.invoked_ms - missed.completed_ms), 0);
   const age = age_ms < 1000 ? `${Math.ceil(age_ms)} ms` : `${(age_ms / 1000).toFixed(1)} s`;
-  const summary = `${stale.length} of ${history.filter(isOkRead).length} reads returned data that was up to ${age} out of date`;
+  const summary = `${stale.length} of ${withoutReplicaReads(history).filter(isOkRead).length} reads returned data that was up to ${age} out of date`;
   const operations = [...new Set(stale.flatMap(({ read, missed }) => [missed, read]))];
   return [{ kind: "stale", summary, operations, period: periodOf(stale.map(({ read }) => read)) }];
 }

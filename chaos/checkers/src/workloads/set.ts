@@ -1,9 +1,19 @@
 import { groupBy } from "@flotilla/base";
-import { type Anomaly, anomalyOf, type CheckResult, type History, isFinalRead, isOk, NO_FINAL_READ } from "./history.ts";
+import {
+  type Anomaly,
+  anomalyOf,
+  type CheckResult,
+  type History,
+  isOk,
+  lastFinalReads,
+  NO_FINAL_READ,
+  withoutReplicaReads,
+} from "./history.ts";
 import { countWas, lostOf, neverWritten } from "./wording.ts";
 
 /**
- * Checks a grow-only set, like Jepsen's `checker/set`. Clients `add` unique integers, and the last final `read` returns all elements.
+ * Checks a grow-only set, like Jepsen's `checker/set`. Clients `add` unique integers, and a final `read` returns all elements.
+ * An element is missing if no client's last read has it. If only some readers lack it, `findDivergence` names them.
  *
  * | The add | Missing | Present | Present twice |
  * |---------|---------|-------------|------------|
@@ -12,18 +22,21 @@ import { countWas, lostOf, neverWritten } from "./wording.ts";
  * | fail    |         | resurrected | duplicated |
  */
 export function checkSet(history: History): CheckResult {
-  const read = history.findLast(isFinalRead);
-  if (!read || !Array.isArray(read.value)) return { anomalies: [], unproven: [NO_FINAL_READ] };
-  const elements = groupBy<unknown, number>(read.value, (element) => element);
+  const reads = lastFinalReads(history).filter(({ value }) => Array.isArray(value));
+  const ofClients = withoutReplicaReads(reads);
+  if (ofClients.length === 0) return { anomalies: [], unproven: [NO_FINAL_READ] };
+
+  const elements = new Set<unknown>(ofClients.flatMap(({ value }) => value));
+  const copies = reads.map(({ value }) => groupBy<unknown, unknown>([value].flat(), (element) => element));
   const adds = history.filter(({ f }) => f === "add");
   // A read needn't see an add that was still in progress.
-  const acknowledged = adds.filter((add) => isOk(add) && add.completed_ms <= read.invoked_ms);
+  const acknowledged = adds.filter((add) => isOk(add) && ofClients.some((read) => add.completed_ms <= read.invoked_ms));
   const lost = acknowledged.filter(({ value }) => !elements.has(value));
-  const duplicated = adds.filter(({ value }) => (elements.get(value)?.length ?? 0) > 1);
+  const duplicated = adds.filter(({ value }) => copies.some((copy) => (copy.get(value)?.length ?? 0) > 1));
   const resurrected = adds.filter(({ type, value }) => type === "fail" && elements.has(value));
   const attempted = new Set<unknown>(adds.map(({ value }) => value));
   const unknown = [...elements.keys()].filter((element) => !attempted.has(element));
-  const unexpected: Anomaly[] = unknown.length > 0 ? [{ kind: "unexpected", summary: neverWritten(unknown), operations: [read] }] : [];
+  const unexpected: Anomaly[] = unknown.length > 0 ? [{ kind: "unexpected", summary: neverWritten(unknown), operations: ofClients }] : [];
   return {
     anomalies: [
       ...anomalyOf("lost", lost, lostOf(lost.length, acknowledged.length, "write")),

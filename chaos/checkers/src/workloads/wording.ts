@@ -5,6 +5,9 @@ export const countWas = (count: number, noun: string): string => (count === 1 ? 
 export const lostOf = (lost: number, acknowledged: number, noun: string): string =>
   `${lost} of ${acknowledged} acknowledged ${noun}${acknowledged === 1 ? "" : "s"} ${lost === 1 ? "was" : "were"} lost`;
 
+/** "3 dequeues with an unknown outcome". */
+export const countUnknown = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"} with an unknown outcome`;
+
 const VALUES_SHOWN = 5;
 
 /** "2 values were read that no client wrote: 7, 9". */

@@ -1,5 +1,6 @@
 import { basename } from "node:path";
-import type { FieldErrors } from "@flotilla/api";
+import { type FieldErrors, parseLabelSelector } from "@flotilla/api";
+import { errorMessage } from "@flotilla/base";
 import type { ModelName } from "@flotilla/checkers";
 import { requireOne } from "./require-one.ts";
 import type { ExperimentWithoutFaults } from "./types.ts";
@@ -26,6 +27,9 @@ export function validateWorkloads({ workloads, checks, load, expect }: Experimen
   for (const limit of ["downtime", "dataLoss"] as const) {
     if (expect[limit] && workloads.length === 0) errors.required("spec.workloads", `spec.expect.${limit} needs a workload`);
   }
+  if (expect.dataLoss && workloads.length > 0 && workloads.every(({ model }) => model === "register")) {
+    errors.forbidden("spec.expect.dataLoss", "a register can't measure it; use the model set");
+  }
 }
 
 function validateWorkload(workload: WorkloadSpec, path: string, errors: FieldErrors): void {
@@ -38,8 +42,23 @@ function validateWorkload(workload: WorkloadSpec, path: string, errors: FieldErr
   for (const [i, variable] of env.entries()) requireOne(variable, ["value", "valueFrom"], `${path}.env[${i}]`, errors);
   const names = files.map((file) => basename(file));
   for (const [i, name] of names.entries()) if (names.indexOf(name) < i) errors.duplicate(`${path}.files[${i}]`, name);
+  validateReplicas(workload, `${path}.replicas`, errors);
   const client = BUILT_IN_CLIENTS.find((name) => name in workload);
   if (client) validateBuiltIn(workload, client, path, errors);
+}
+
+function validateReplicas({ replicas, command, http, model }: WorkloadSpec, path: string, errors: FieldErrors): void {
+  if (!replicas) return;
+  const { read, labelSelector, port } = replicas;
+  if (!read && (labelSelector || port)) errors.forbidden(`${path}.read`, "may not be false together with labelSelector or port");
+  if (read && command && !labelSelector) errors.required(`${path}.labelSelector`, "for a workload with a command");
+  if (read && http && model === "queue") errors.forbidden(path, "the http client can't read a queue without consuming it");
+
+  try {
+    parseLabelSelector(labelSelector ?? "");
+  } catch (error) {
+    errors.invalid(`${path}.labelSelector`, labelSelector, errorMessage(error));
+  }
 }
 
 function validateBuiltIn(workload: WorkloadSpec, client: BuiltInClient, path: string, errors: FieldErrors): void {

@@ -149,6 +149,21 @@ export const WORKLOAD: JsonSchema = object(
       default: 20,
     }),
     timeout: described("The time after which an operation counts as a failed request.", withDefault(duration, "2s")),
+    replicas: described(
+      "The pods whose [copies of the data must converge](../guides/workloads.md#the-final-read). For a built-in client, they are found by default.",
+      object({
+        labelSelector: described("Selects them in the workload's namespace, such as `app=db`. Required with `command`.", text),
+        port: described("Their port. Defaults to the one to which the client's Service forwards.", {
+          type: "integer",
+          minimum: 1,
+          maximum: 65535,
+        }),
+        read: described(
+          "With `false`, the data is only read through the clients, as for shards or an external server.",
+          withDefault(flag, true),
+        ),
+      }),
+    ),
     nodes: described("The nodes on which the clients run, in turn. By default, the scheduler spreads them.", someTexts),
     labels: described("Additional labels of the clients' pods.", textMap),
     env: described("Environment variables. The fields of a built-in client can refer to them as `$(NAME)`.", withDefault(list(envVar), [])),

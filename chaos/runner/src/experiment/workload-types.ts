@@ -13,6 +13,7 @@ export interface WorkloadSpec extends Guarantees, Partial<Record<BuiltInClient, 
   clients: number;
   perSecond: number;
   timeout: string;
+  replicas?: { read: boolean; labelSelector?: string; port?: number };
   nodes?: string[];
   labels?: Record<string, string>;
   env: EnvVar[];

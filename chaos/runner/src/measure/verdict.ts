@@ -23,6 +23,8 @@ export interface WorkloadResult extends WorkloadVerdict {
   history: History;
   /** Whether writes were lost, but within the limit for `dataLoss`. That anomaly is not in `anomalies`. */
   toleratedLoss?: string;
+  /** How a client has crashed or violated the protocol. */
+  clientError?: string;
 }
 
 /** What is known of a workload while it runs. */
@@ -93,7 +95,9 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   const slow = aborted === undefined ? [...found("unavailable"), ...exceeded(run, expect)] : [aborted, ...found("unavailable")];
   if (wrong.length > 0 && aborted !== INTERRUPTED) return { verdict: "failed", reasons: [...wrong, ...slow] };
   if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED) {
-    return { verdict: "inconclusive", reasons: [`the host was busy: ${loadText(load)}`, ...slow] };
+    // A broken client explains failures better than the host's load does.
+    const broken = run.workloads.flatMap(({ name, clientError }) => (clientError ? `workload ${name}: ${clientError}` : []));
+    return { verdict: "inconclusive", reasons: [...broken, `the host was busy: ${loadText(load)}`, ...slow] };
   }
   if (aborted !== undefined) return { verdict: "aborted", reasons: [...slow, ...wrong] };
   if (slow.length > 0) return { verdict: "failed", reasons: slow };

@@ -24,6 +24,7 @@ const LABEL_DISTANCE = 0.08;
 
 const ANOMALY_LABELS: Record<Anomaly["kind"], string> = {
   lost: "lost",
+  diverged: "diverged",
   duplicated: "duplicated",
   resurrected: "resurrected",
   unexpected: "unexpected",

@@ -1,6 +1,7 @@
 // How reports show a workload's history: a summary line, and the operations of each anomaly.
 import { table } from "@flotilla/base";
 import type { Anomaly, ClientOperation, History } from "@flotilla/checkers";
+import { nameList } from "../kinds/name-list.ts";
 import type { RunResult, WorkloadResult } from "../measure/verdict.ts";
 import { escapeXml as e } from "./escape.ts";
 import { seconds, sentenceClass } from "./page.ts";
@@ -12,11 +13,21 @@ const OPERATIONS_IN_JSON = 1000;
 const ELEMENTS_SHOWN = 5;
 
 /** Summarizes a workload in one line. */
-export function workloadLine({ name, model, writes, anomalies, unproven, toleratedLoss }: WorkloadResult): string {
+export function workloadLine({ name, model, writes, anomalies, unproven, toleratedLoss, history }: WorkloadResult): string {
   const counts = `${writes.ok} writes acknowledged, ${writes.fail} failed, ${writes.info} with an unknown outcome`;
   const kinds = anomalies.map(({ kind }) => kind.replace("-", " ")).join(", ");
   const result = kinds ? `invalid ${model} (${kinds})` : unproven.length > 0 ? `unchecked ${model}` : `valid ${model}`;
-  return `${name}: ${result}; ${counts}${toleratedLoss ? `; within the limit for dataLoss, ${toleratedLoss}` : ""}`;
+  return `${name}: ${result}; ${counts}${describeFinalReads(history)}${toleratedLoss ? `; within the limit for dataLoss, ${toleratedLoss}` : ""}`;
+}
+
+/** Says how far the evidence reaches. */
+function describeFinalReads(history: History): string {
+  const reads = history.filter(({ final, type }) => final && type === "ok");
+  if (reads.length === 0) return "";
+
+  const clients = new Set(reads.flatMap(({ replica, client }) => (replica ? [] : client))).size;
+  const replicas = [...new Set(reads.flatMap(({ replica }) => replica ?? []))].sort();
+  return `; read back through ${clients} client${clients === 1 ? "" : "s"}${replicas.length > 0 ? ` and from ${nameList(replicas)}` : " only"}`;
 }
 
 function operationText({ f, value, type, final }: ClientOperation): string {

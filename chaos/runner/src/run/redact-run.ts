@@ -15,8 +15,14 @@ export function redactResults({ findings, workloads, aborted, events }: Quoting,
     const redacted = new Map(workload.history.map((each) => [each, each.error ? { ...each, error: redact(each.error) } : each]));
     const of = (operations: readonly ClientOperation[]) => operations.map((each) => redacted.get(each) ?? each);
     const redactAnomaly = (anomaly: Anomaly) => ({ ...anomaly, summary: redact(anomaly.summary), operations: of(anomaly.operations) });
-    const { history, anomalies, unproven } = workload;
-    return { ...workload, history: of(history), anomalies: anomalies.map(redactAnomaly), unproven: unproven.map(redact) };
+    const { history, anomalies, unproven, clientError } = workload;
+    return {
+      ...workload,
+      history: of(history),
+      anomalies: anomalies.map(redactAnomaly),
+      unproven: unproven.map(redact),
+      ...(clientError && { clientError: redact(clientError) }),
+    };
   };
   return {
     findings: findings.map(redactFinding),

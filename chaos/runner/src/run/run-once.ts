@@ -6,6 +6,7 @@ import type { Role } from "../experiment/roles.ts";
 import type { Expectations, Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
+import { BASELINE_MS, omitOrdinaryFailures } from "../measure/baseline.ts";
 import { afterFaults, beforeFaults, brokenContinuous, countsIn, failingNow, recoveredLate, unobservedDuring } from "../measure/checks.ts";
 import { type Metrics, measure, measureRequests, type Observations, type RequestMetrics } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
@@ -68,8 +69,6 @@ const STEADY_STATE_TIMEOUT_MS = 60_000;
 /** The kubelet's restart backoff is up to five minutes. */
 const RESTART_TIMEOUT_MS = 330_000;
 const RESTART_POLL_INTERVAL_MS = 250;
-/** The loads run this long before the fault, so that the report shows what is normal. */
-const BASELINE_MS = 2000;
 const NEEDS_FAULT_AGENT = new Set([
   "NetworkChaos",
   "HTTPChaos",
@@ -152,7 +151,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     const unheld = roleTracker.waitUntilHeld(durationToMs(spec.expect.recovery), signal);
     const wasSustained = proofs.some(({ heal_ms }) => heal_ms !== undefined);
     const alerted = Promise.all(alerts.map((alert) => alert.result()));
-    const waits = { ...deps, progress, alerted };
+    const waits = { ...deps, progress, alerted, steadyMs };
     recovery = await awaitRecovery(spec.expect.recovery, wasSustained, probeRunner, observer, waits, runFinished.signal);
     findings.push(...recovery.findings, ...(await alerted).flat());
     for (const problem of await unheld) report({ kind: "unavailable", reason: `after the faults, ${problem}` });
@@ -165,7 +164,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   runFinished.abort();
   load.stop();
   const observations = await observationsUntil(endMs, steadyMs, probeRunner, observer);
-  const checked = await workloads.finish(observations.injected_ms, recovery);
+  const checked = await workloads.finish(observations, recovery);
   if (checked.isInterrupted) aborted = INTERRUPTED;
   findings.unshift(...checked.findings);
   const histories = await probeRunner.check();
@@ -247,6 +246,8 @@ function progressOf(clock: Clock, { events, series, observer, roleTracker, workl
 interface Recovery {
   /** Whether all probes, loads and workloads work again. */
   isSteady: boolean;
+  /** When the time for recovery is over. */
+  deadlineMs: number;
   findings: Finding[];
   stuck: string[];
 }
@@ -257,7 +258,13 @@ async function awaitRecovery(
   wasSustained: boolean,
   probeRunner: ProbeRunner,
   observer: RecoveryObserver,
-  { clock, signal, progress, alerted }: { clock: Clock; signal: AbortSignal; progress: (text: string) => void; alerted: Promise<unknown> },
+  {
+    clock,
+    signal,
+    progress,
+    alerted,
+    steadyMs,
+  }: { clock: Clock; signal: AbortSignal; progress: (text: string) => void; alerted: Promise<unknown>; steadyMs: number },
   runFinished: AbortSignal,
 ): Promise<Recovery> {
   const { series } = probeRunner;
@@ -268,7 +275,8 @@ async function awaitRecovery(
   await Promise.race([observer.results(), sleep(clock, limit_ms, signal, runFinished)]);
   // The probes keep running until the expected alerts are decided, so the steady state must be proved after that.
   await alerted;
-  const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
+  const judged = () => series.map((each) => omitOrdinaryFailures(each, steadyMs, ended_ms));
+  const decide = () => afterFaults(judged(), ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
   const unrecovered = await poll(decide, clock, signal);
   const stuck = observer.stuck();
   const problems = unrecovered.map(({ reason }) => reason);
@@ -278,6 +286,7 @@ async function awaitRecovery(
   const unobserved = wasSustained ? unobservedDuring(series, first_ms, ended_ms) : [];
   return {
     isSteady: unrecovered.length === 0,
+    deadlineMs: ended_ms + limit_ms,
     findings: [...unrecovered, ...recoveredLate(series, first_ms, limit_ms), ...unobserved],
     stuck,
   };

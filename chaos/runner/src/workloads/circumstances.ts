@@ -53,6 +53,7 @@ export function clauseOf(injection: Injection): FaultClause {
 
 /** Returns what to append to an anomaly's summary, such as " when worker1 and worker2 lost power", or "" if no fault explains it. */
 export function circumstances({ kind, period }: Anomaly, faults: readonly FaultPeriod[]): string {
+  if (kind === "diverged") return clausesOf(faults, "after");
   // A fault can destroy what was written before it, but can't affect earlier reads.
   const candidates = faults.filter(({ from_ms }) => !period || kind === "lost" || from_ms <= period.to_ms);
   const distance = ({ from_ms, to_ms }: Period) => (period ? Math.max(0, from_ms - period.to_ms, period.from_ms - to_ms) : 0);

@@ -32,6 +32,8 @@ interface ClientPodsDeps {
 
 /** The pods of one workload, and their Secret. */
 export class ClientPods {
+  /** The values of the workload's variables, once the pods have been created. */
+  readonly variables = new Map<string, string>();
   private readonly deps: ClientPodsDeps;
   private readonly experiment: string;
   private readonly workload: WorkloadSpec;
@@ -51,6 +53,8 @@ export class ClientPods {
     const { experiment, workload, namespace } = this;
     const { api, workloadHost } = this.deps;
     const values = await Promise.all(workload.env.map((variable) => this.valueOf(variable)));
+    for (const [i, variable] of workload.env.entries())
+      this.variables.set(variable.name, Buffer.from(values[i] ?? "", "base64").toString());
     const data = Object.fromEntries([
       ...values.map((value, i) => [envKey(i), value]),
       ...(workload.files ?? []).map((file, i) => [fileKey(i), workloadHost.readFile(file).toString("base64")]),

@@ -8,6 +8,7 @@ import { type Clock, errorMessage, Queue, raceTimeout, sleep } from "@flotilla/b
 import type { ClientOperation, Invocation, ModelName } from "@flotilla/checkers";
 import { OperationError, OUTPUT_LENGTH_MAX, withLastLine } from "../watch/output.ts";
 import { type Completion, completionFields, invocationLine, ProtocolError, parseCompletion } from "./protocol.ts";
+import type { Replica } from "./replicas.ts";
 
 /** An operation may take this much longer than its timeout before the process is replaced. */
 const GRACE_MS = 10_000;
@@ -16,6 +17,8 @@ const STARTUP_MS_MAX = 45_000;
 const RESTART_DELAY_MS = 1000;
 /** Enough for a set with a million elements. */
 const LINE_LENGTH_MAX = 16 * 1024 * 1024;
+/** SIGKILL and SIGTERM come from outside, usually from a fault. */
+const CRASHED = /^exit code (?!137$|143$)/;
 
 export interface ProcessOutput {
   stdout(text: string): void;
@@ -48,6 +51,9 @@ interface Session {
 }
 
 export class WorkloadClient {
+  readonly name: string;
+  /** How one of its processes has last exited by itself. */
+  crash: string | undefined;
   private readonly clock: Clock;
   private readonly options: ClientOptions;
   private readonly closed = new AbortController();
@@ -59,24 +65,35 @@ export class WorkloadClient {
   private log = "";
 
   constructor(clock: Clock, options: ClientOptions) {
+    this.name = options.name;
     this.clock = clock;
     this.options = options;
   }
 
   /**
    * Performs and records an operation. Only one may be in progress.
+   * @param replica whose own copy a final read must return
    * @throws OperationError unless it has succeeded, or is a compare-and-swap that has found another value
    */
-  async perform(invocation: Invocation): Promise<ClientOperation> {
+  async perform(invocation: Invocation, replica?: Replica): Promise<ClientOperation> {
+    if (replica && !replica.ip) throw new Error("its pod has no IP address");
+
     const { clock, options } = this;
     const isStarting = !this.session;
     const session = this.session ?? (await this.start());
     const invoked_ms = clock.monotonic();
-    session.process.write(invocationLine(++this.index, invocation));
+    session.process.write(invocationLine(++this.index, invocation, replica));
     const limit_ms = options.timeout_ms + GRACE_MS + (isStarting ? (this.startup_ms ?? STARTUP_MS_MAX) : 0);
-    const completion = await this.completionOf(invocation, session, limit_ms);
+    const completion = await this.completionOf(invocation, session, limit_ms, replica);
     if (this.session) this.startup_ms ??= Math.min(STARTUP_MS_MAX, Math.ceil(2 * (clock.monotonic() - invoked_ms)));
-    const operation = { client: options.name, ...invocation, ...completion, invoked_ms, completed_ms: clock.monotonic() };
+    const operation = {
+      client: options.name,
+      ...invocation,
+      ...(replica && { replica: replica.name }),
+      ...completion,
+      invoked_ms,
+      completed_ms: clock.monotonic(),
+    };
     options.record(operation);
     const { type, f, error } = operation;
     if (type === "ok" || (type === "fail" && f === "cas" && error === undefined)) return operation;
@@ -137,7 +154,7 @@ export class WorkloadClient {
     return { stdout, stderr: log, closed };
   }
 
-  private async completionOf(invocation: Invocation, { events }: Session, limit_ms: number): Promise<Completion> {
+  private async completionOf(invocation: Invocation, { events }: Session, limit_ms: number, replica?: Replica): Promise<Completion> {
     const { model, onProtocolError } = this.options;
     const abandon = (error: string): Completion => {
       this.hangUp();
@@ -147,9 +164,13 @@ export class WorkloadClient {
     const next = await raceTimeout(this.clock, limit_ms, events.next());
     if (!next) return abandon(withLastLine(`the client printed no completion within ${limit_ms} ms`, this.log));
     if (next.done) return abandon("the client was stopped");
-    if (next.value.kind === "closed") return abandon(withLastLine(`the client is gone (${next.value.reason})`, this.log));
+    if (next.value.kind === "closed") {
+      const { reason } = next.value;
+      if (CRASHED.test(reason)) this.crash = withLastLine(`${this.name} crashed (${reason})`, this.log);
+      return abandon(withLastLine(`the client is gone (${reason})`, this.log));
+    }
     try {
-      return parseCompletion(next.value.fields, this.index, invocation, model);
+      return parseCompletion(next.value.fields, this.index, invocation, model, replica);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       onProtocolError(error);

@@ -15,18 +15,22 @@ export interface EvaluationContext {
   podName: (node: string) => string;
 }
 
-type Recorded = Pick<Workload, "spec" | "history" | "protocolError" | "finalReadError">;
+type Recorded = Pick<Workload, "spec" | "history" | "protocolError" | "unread" | "crash">;
 
+/** @param steadyMs when the steady state was reached. Downtime counts from then */
 export function evaluateWorkload(
-  { spec, history: recorded, protocolError, finalReadError }: Recorded,
+  { spec, history: recorded, protocolError, unread, crash }: Recorded,
   context: EvaluationContext,
+  steadyMs: number,
 ): WorkloadResult {
   const history = relativeHistory(recorded, context);
-  const verdict = checkWorkload(history, spec, 0);
-  const result = { name: spec.name, model: spec.model, history };
-  if (protocolError) {
+  const verdict = checkWorkload(history, spec, steadyMs - context.injected_ms);
+  const violation = protocolError && `its client violated the protocol: ${protocolError}`;
+  const clientError = violation ?? crash;
+  const result = { name: spec.name, model: spec.model, history, ...(clientError && { clientError }) };
+  if (violation) {
     const { writes, downtime_ms } = verdict;
-    return { ...result, writes, downtime_ms, anomalies: [], unproven: [`its client violated the protocol: ${protocolError}`] };
+    return { ...result, writes, downtime_ms, anomalies: [], unproven: [violation] };
   }
   const anomalies = explained(verdict.anomalies, context);
   const isTolerated = ({ kind, period }: Anomaly) =>
@@ -41,11 +45,7 @@ export function evaluateWorkload(
     ...result,
     ...verdict,
     anomalies: anomalies.filter((anomaly) => !isTolerated(anomaly)),
-    unproven: [
-      ...verdict.unproven,
-      ...(finalReadError ? [`the last attempt: ${finalReadError}`] : []),
-      ...(isOpenEnded ? [openEnded] : []),
-    ],
+    unproven: [...verdict.unproven, ...unread, ...(isOpenEnded ? [openEnded] : [])],
     ...(toleratedLoss && !isOpenEnded && { toleratedLoss }),
   };
 }
@@ -65,7 +65,7 @@ const relativeHistory = (history: History, { injected_ms, podName }: EvaluationC
     ...operation,
     invoked_ms: operation.invoked_ms - injected_ms,
     completed_ms: operation.completed_ms - injected_ms,
-    ...(operation.node !== undefined && { node: podName(operation.node) }),
+    ...(operation.node !== undefined && { node: operation.replica ?? podName(operation.node) }),
   }));
 
 /** Adds the faults that they coincide with to the summaries. */
@@ -86,7 +86,9 @@ export function workloadMetrics(results: readonly WorkloadResult[]): Pick<Metric
   const downtime = Math.max(...results.map(({ downtime_ms }) => downtime_ms));
   const windows_ms = results.flatMap(({ lostWindow }) => (lostWindow ? [lostWindow.to_ms - lostWindow.from_ms] : []));
   if (windows_ms.length > 0) return { downtime, dataLoss: Math.max(...windows_ms) };
+  // A register's lost write leaves no trace if it is overwritten before the next read.
+  if (results.every(({ model }) => model === "register")) return { downtime };
   const mayHaveLost = ({ unproven, anomalies }: WorkloadResult) =>
-    unproven.length > 0 || anomalies.some(({ kind }) => ["lost", "stale", "not-linearizable"].includes(kind));
+    unproven.length > 0 || anomalies.some(({ kind }) => ["lost", "diverged", "stale", "not-linearizable"].includes(kind));
   return results.some(mayHaveLost) ? { downtime } : { downtime, dataLoss: 0 };
 }

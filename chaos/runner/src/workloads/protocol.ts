@@ -2,6 +2,7 @@
 // the outcome. docs/guides/workloads.md specifies it.
 import type { ClientOperation, Invocation, ModelName, Value } from "@flotilla/checkers";
 import { boundedOutput } from "../watch/output.ts";
+import type { Replica } from "./replicas.ts";
 
 const TEXT_LENGTH_MAX = 200;
 
@@ -13,8 +14,8 @@ export class ProtocolError extends Error {
 }
 
 /** The fields are always in this order and without spaces, so that a shell script can parse them. */
-export const invocationLine = (index: number, { f, key, final, value }: Invocation): string =>
-  `${JSON.stringify({ type: "invoke", index, f, key, final, value })}\n`;
+export const invocationLine = (index: number, { f, key, final, value }: Invocation, replica?: Replica): string =>
+  `${JSON.stringify({ type: "invoke", index, f, key, final, replica: replica?.ip, port: replica?.port, value })}\n`;
 
 /** Returns the fields of a completion, or undefined for any other line, which is the client's log. */
 export function completionFields(line: string): Record<string, unknown> | undefined {
@@ -30,23 +31,34 @@ export function completionFields(line: string): Record<string, unknown> | undefi
 }
 
 /** Validates the completion of an invocation. @throws ProtocolError */
-export function parseCompletion(fields: Record<string, unknown>, index: number, invocation: Invocation, model: ModelName): Completion {
+export function parseCompletion(
+  fields: Record<string, unknown>,
+  index: number,
+  invocation: Invocation,
+  model: ModelName,
+  replica?: Replica,
+): Completion {
   // Without this check, one line too many would attribute every later outcome to the wrong operation.
   if (fields["index"] !== index) throw new ProtocolError(`expected the index ${index}, but got ${brief(fields)}`);
   const type = fields["type"] === "ok" ? "ok" : fields["type"] === "fail" ? "fail" : "info";
+  // A client that ignores `replica` reads the primary each time, and all replicas would seem to agree.
+  if (replica && type === "ok" && fields["node"] !== replica.ip) {
+    throw new ProtocolError(`expected the node ${replica.ip} for a read of that replica, but got ${brief(fields)}`);
+  }
+  const isList = model === "set" || (model === "queue" && invocation.f === "read");
   const hasResult = type === "ok" && (invocation.f === "read" || invocation.f === "dequeue");
   const text = (name: "error" | "node" | "term") => {
     const value = fields[name] ?? "";
     return value === "" ? {} : { [name]: brief(value) };
   };
-  return { type, value: hasResult ? resultOf(fields, model) : invocation.value, ...text("error"), ...text("node"), ...text("term") };
+  return { type, value: hasResult ? resultOf(fields, isList) : invocation.value, ...text("error"), ...text("node"), ...text("term") };
 }
 
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value);
 
-function resultOf(fields: Record<string, unknown>, model: ModelName): Value {
+function resultOf(fields: Record<string, unknown>, isList: boolean): Value {
   const { value } = fields;
-  if (model === "set") {
+  if (isList) {
     if (Array.isArray(value) && value.every(isInteger)) return value;
     throw new ProtocolError(`expected a value that is an array of integers, but got ${brief(fields)}`);
   }

@@ -1,22 +1,23 @@
-import { assert, type Clock, errorMessage, type Random, randomName, sleep } from "@flotilla/base";
-import { type ClientOperation, type Invocation, OperationGenerator } from "@flotilla/checkers";
+import type { Pod, Stored } from "@flotilla/api";
+import { type Clock, errorMessage, type Random, randomName, withTimeout } from "@flotilla/base";
+import { type ClientOperation, OperationGenerator } from "@flotilla/checkers";
 import type { ApiClient } from "@flotilla/client";
 import type { WorkloadSpec } from "../experiment/workload-types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Attempt } from "../watch/attempt.ts";
 import { WorkloadClient } from "./client.ts";
 import { ClientPods, type WorkloadHost } from "./client-pods.ts";
+import { readFinalState } from "./final-read.ts";
+import { findReplicas, type Replica } from "./replicas.ts";
 
-const FINAL_READ_TIMEOUT_MS = 30_000;
-/** On a busy host, starting one process can take all of that time. */
-const FINAL_READ_ATTEMPTS_MIN = 3;
-const FINAL_READ_INTERVAL_MS = 500;
+const API_TIMEOUT_MS = 10_000;
 
 export interface WorkloadDeps {
   clock: Clock;
   random: Random;
   api: ApiClient;
   workloadHost: WorkloadHost;
+  progress: (text: string) => void;
   /** Aborts when the user interrupts the run. */
   signal: AbortSignal;
 }
@@ -28,8 +29,8 @@ export class Workload {
   readonly history: ClientOperation[] = [];
   /** The first invalid completion. The others can't be trusted then. */
   protocolError: string | undefined;
-  /** Why the final state couldn't be read. */
-  finalReadError: string | undefined;
+  /** The clients and replicas whose final state couldn't be read, and why. */
+  unread: string[] = [];
   private readonly deps: WorkloadDeps;
   /** Names this run's keys and pods. */
   private readonly id: string;
@@ -60,20 +61,29 @@ export class Workload {
     return attempts;
   }
 
-  /** Reads the final state. Call it after recovery, when no operation is in progress. */
-  async readFinalState(): Promise<void> {
+  /** How a client has crashed, if one has. */
+  get crash(): string | undefined {
+    return this.clients.find(({ crash }) => crash)?.crash;
+  }
+
+  /**
+   * Reads the final state. Call it after recovery, when no operation is in progress.
+   * @param deadlineMs until when the replicas may converge, on the monotonic clock
+   */
+  async readFinalState(deadlineMs: number, listPods: () => readonly Stored<Pod>[]): Promise<void> {
+    const { deps, spec, clients, history } = this;
     // An old connection may lead to a former primary, which still has the writes that the others have lost.
-    for (const client of this.clients) client.hangUp();
-    // This ends the draining of a queue that never gets empty.
-    let remaining = 2 * this.history.length;
-    try {
-      for (const invocation of this.generator.finalOperations()) {
-        let last = await this.performFinal(invocation);
-        while (last.f === "dequeue" && last.value !== null && remaining-- > 0) last = await this.performFinal(invocation);
-      }
-    } catch (error) {
-      this.finalReadError = errorMessage(error);
-    }
+    for (const client of clients) client.hangUp();
+
+    this.unread = await readFinalState(this.generator.finalOperations(), {
+      ...deps,
+      progress: (text) => deps.progress(`${spec.name}: ${text}`),
+      model: spec.model,
+      clients,
+      history,
+      deadlineMs,
+      findReplicas: () => this.refreshReplicas(listPods()),
+    });
   }
 
   /** Stops the clients, and deletes their pods. */
@@ -87,20 +97,28 @@ export class Workload {
     for (const client of this.clients) client.close();
   };
 
-  /** Tries the clients in turn, since one of them may be on a node that hasn't come back. */
-  private async performFinal(invocation: Invocation): Promise<ClientOperation> {
-    const { clock, signal } = this.deps;
-    const end_ms = clock.monotonic() + FINAL_READ_TIMEOUT_MS;
-    for (let attempt = 1; ; attempt++) {
-      const client = this.clients[(attempt - 1) % this.clients.length];
-      assert(client, "a workload has clients");
-      try {
-        return await client.perform(invocation);
-      } catch (error) {
-        if (signal.aborted || (attempt >= FINAL_READ_ATTEMPTS_MIN && clock.monotonic() > end_ms)) throw error;
-      }
-      await sleep(clock, FINAL_READ_INTERVAL_MS, signal);
-    }
+  /** Finds the current replicas, and forgets what was read from pods that have been deleted since. */
+  private async refreshReplicas(pods: readonly Stored<Pod>[]): Promise<Replica[]> {
+    const { api, clock } = this.deps;
+    const { variables } = this.pods;
+    const lastServer = this.history.findLast(({ type, node, replica }) => type === "ok" && node && !replica)?.node;
+    const replicas = await withTimeout(clock, API_TIMEOUT_MS, (signal) =>
+      findReplicas(this.spec, { api, pods, lastServer, variables, signal }),
+    );
+
+    this.forgetFinalReads(({ replica }) => replica !== undefined && !replicas.some(({ name }) => name === replica));
+    return replicas;
+  }
+
+  private record(operation: ClientOperation): void {
+    if (operation.final && operation.f === "read") this.forgetFinalReads((earlier) => supersedes(operation, earlier));
+    this.history.push(operation);
+    this.generator.observe(operation);
+  }
+
+  private forgetFinalReads(isObsolete: (read: ClientOperation) => boolean): void {
+    const finals = this.history.splice(this.history.findLastIndex(({ final }) => !final) + 1);
+    for (const read of finals) if (!isObsolete(read)) this.history.push(read);
   }
 
   private createClient(index: number): WorkloadClient {
@@ -109,13 +127,19 @@ export class Workload {
       model: this.spec.model,
       timeout_ms: durationToMs(this.spec.timeout),
       spawn: (output) => this.pods.spawn(index, output),
-      record: (operation) => {
-        this.history.push(operation);
-        this.generator.observe(operation);
-      },
+      record: (operation) => this.record(operation),
       onProtocolError: ({ message }) => {
         this.protocolError ??= message;
       },
     });
   }
+}
+
+/** A final read may return all data and is repeated for minutes, so the history only keeps those that a checker needs. */
+function supersedes(read: ClientOperation, earlier: ClientOperation): boolean {
+  if (read.key !== earlier.key || (read.replica ?? read.client) !== (earlier.replica ?? earlier.client)) return false;
+  if (read.type !== "ok" || earlier.type !== "ok") return earlier.type !== "ok";
+
+  // A client's stale read of a register or a counter is an anomaly, even if the next one is right.
+  return read.replica !== undefined || Array.isArray(read.value) || read.value === earlier.value;
 }

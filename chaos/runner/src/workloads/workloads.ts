@@ -1,9 +1,10 @@
-import type { Pod } from "@flotilla/api";
+import type { Pod, Stored } from "@flotilla/api";
 import { beforeFirst, errorMessage, type Logger } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
 import type { WorkloadSpec } from "../experiment/workload-types.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
 import type { Metrics } from "../measure/metrics.ts";
+import type { Window } from "../measure/samples.ts";
 import type { Finding, WorkloadProgress, WorkloadResult } from "../measure/verdict.ts";
 import type { Attempt } from "../watch/attempt.ts";
 import type { InjectionCallbacks } from "../watch/recovery-observer.ts";
@@ -26,7 +27,7 @@ interface Checked {
 export class Workloads {
   private readonly deps: Deps;
   private readonly experiment: Experiment;
-  private readonly listPods: () => readonly Pod[];
+  private readonly listPods: () => readonly Stored<Pod>[];
   private readonly workloads: Workload[] = [];
   /** On the monotonic clock. One that still lasts ends at Infinity. */
   readonly faults: FaultPeriod[] = [];
@@ -34,7 +35,7 @@ export class Workloads {
   private readonly podNames = new Map<string, string>();
   private readonly knownPods = new Set<string | undefined>();
 
-  constructor(deps: Deps, experiment: Experiment, listPods: () => readonly Pod[]) {
+  constructor(deps: Deps, experiment: Experiment, listPods: () => readonly Stored<Pod>[]) {
     this.deps = deps;
     this.experiment = experiment;
     this.listPods = listPods;
@@ -71,17 +72,17 @@ export class Workloads {
    * Reads the final state, deletes the clients, checks their histories and runs the checks. Call it when the clients have stopped.
    * @param recovery undefined if the run was aborted. Nothing is read then, since the system may be in the middle of a failover
    */
-  async finish(injected_ms: number, recovery: { isSteady: boolean } | undefined): Promise<Checked> {
+  async finish({ steadyMs, injected_ms }: Window, recovery: { isSteady: boolean; deadlineMs: number } | undefined): Promise<Checked> {
     const { deps, workloads } = this;
     const { checks } = this.experiment.spec;
     await Promise.all(
       workloads.map(async (workload) => {
-        if (recovery) await workload.readFinalState();
+        if (recovery) await workload.readFinalState(recovery.deadlineMs, this.listPods);
         await workload.close().catch((error) => deps.log.warn("can't delete a workload's pods", { error: errorMessage(error) }));
       }),
     );
     const context = this.context(injected_ms);
-    const results = workloads.map((workload) => evaluateWorkload(workload, context));
+    const results = workloads.map((workload) => evaluateWorkload(workload, context, steadyMs));
     const findings = [...workloadFindings(results), ...(recovery?.isSteady ? await runChecks(checks, deps) : [])];
     const isInterrupted = deps.signal.aborted && workloads.length + checks.length > 0;
     return { results, findings, metrics: workloadMetrics(results), isInterrupted };
