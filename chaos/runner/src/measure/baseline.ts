@@ -8,8 +8,9 @@ const WINDOW_SIZE = 40;
 const STANDARD_ERRORS = 2;
 
 /**
- * Returns a workload's series without the failures after the faults that are like those of its baseline: they have the same error, and
+ * Returns a workload's series without the failures that are like those of its baseline: they have the same error, and
  * aren't significantly more frequent. Other series are returned as they are.
+ * @param faultsEndedMs the rate is measured separately after it, so that an outage doesn't count against what follows it
  */
 export function omitOrdinaryFailures(series: Series, steadyMs: number, faultsEndedMs: number): Series {
   if (series.kind !== "workload") return series;
@@ -20,9 +21,11 @@ export function omitOrdinaryFailures(series: Series, steadyMs: number, faultsEnd
   if (failures.length === 0 || rate === 1) return series;
 
   const knownErrors = new Set(failures.map(classifyError));
-  const recent: boolean[] = [];
+  const during: boolean[] = [];
+  const after: boolean[] = [];
   const samples = series.samples.filter((sample) => {
-    if (sample.start_ms < faultsEndedMs) return true;
+    if (sample.end_ms < steadyMs) return true;
+    const recent = sample.start_ms < faultsEndedMs ? during : after;
     if (recent.push(sample.error !== undefined) > WINDOW_SIZE) recent.shift();
     if (sample.error === undefined) return true;
 

@@ -1,3 +1,4 @@
+import { omitOrdinaryFailures } from "./baseline.ts";
 import { summarizeRequests } from "./latency.ts";
 import { countedSamples, describeRequests, firstGood, longestGap, recovery, type Series, type Window } from "./samples.ts";
 
@@ -5,6 +6,8 @@ import { countedSamples, describeRequests, firstGood, longestGap, recovery, type
 export interface Observations extends Window {
   /** When the run was over. */
   end_ms: number;
+  /** When the last fault ended; undefined if the run was aborted. */
+  faultsEndedMs?: number | undefined;
   series: readonly Series[];
   /** The maximum staleness of a read from an API server's cache; undefined if there were no such reads. */
   oldest_ms: number | undefined;
@@ -34,7 +37,7 @@ export interface Metrics {
   firstGoodRequest?: number;
   /** Until every deleted or lost pod has a ready replacement. */
   rescheduling?: number;
-  /** Until every probe and load succeeds and keeps succeeding. */
+  /** Until every probe and load succeeds and keeps succeeding, and every workload works as in its baseline. */
   recovery?: number;
   /** Longest time in which a load had no success, with several loads the worst. */
   longestGap?: number;
@@ -97,7 +100,9 @@ export function measure(observations: Observations): Metrics {
   const of = (...kinds: Series["kind"][]) => series.filter(({ kind }) => kinds.includes(kind));
   const worst = (values: (number | undefined)[]) =>
     values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
-  const recovering = of("probe", "write", "read", "http", "etcd").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
+  const recovering = series
+    .map((each) => omitOrdinaryFailures(each, observations.steadyMs, observations.faultsEndedMs ?? Infinity))
+    .filter(({ phases }) => !phases?.every((phase) => phase === "before"));
 
   const all: { [K in MetricName]?: number | undefined } = {
     detection: observations.detected_ms && since(injected_ms, observations.detected_ms),

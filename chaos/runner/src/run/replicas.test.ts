@@ -184,6 +184,16 @@ test("the number and age of stale reads are the database's own, and a register c
   assertNear(1000 * Number(age?.[1]), Math.max(...agesMs), 100);
 });
 
+test("the steady state isn't restored while a workload fails, although all probes succeed", async () => {
+  const db = new Database("set");
+  let brokenUntilMs = 0;
+  db.cluster.onFault = () => (brokenUntilMs = db.cluster.clock.monotonic() + 12_000);
+  db.intercept = () => (db.cluster.clock.monotonic() < brokenUntilMs ? { type: "fail" } : undefined);
+
+  const { metrics } = await db.run();
+  for (const name of ["recovery", "downtime", "longestGap"] as const) assertNear(metrics[name], 12_000);
+});
+
 test("downtime between the steady state and the first fault counts", async () => {
   const db = new Database("set");
   db.intercept = ({ index, final }) => (index > 4 && index <= 9 && !final ? { type: "fail" } : undefined);

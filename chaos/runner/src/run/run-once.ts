@@ -163,7 +163,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   await probeRunner.stop();
   runFinished.abort();
   load.stop();
-  const observations = await observationsUntil(endMs, steadyMs, probeRunner, observer);
+  const observations = { ...(await observationsUntil(endMs, steadyMs, probeRunner, observer)), faultsEndedMs: recovery?.faultsEndedMs };
   const checked = await workloads.finish(observations, recovery);
   if (checked.isInterrupted) aborted = INTERRUPTED;
   findings.unshift(...checked.findings);
@@ -246,10 +246,15 @@ function progressOf(clock: Clock, { events, series, observer, roleTracker, workl
 interface Recovery {
   /** Whether all probes, loads and workloads work again. */
   isSteady: boolean;
-  /** When the time for recovery is over. */
-  deadlineMs: number;
+  faultsEndedMs: number;
   findings: Finding[];
   stuck: string[];
+}
+
+interface RecoveryDeps extends Pick<RunDeps, "clock" | "signal"> {
+  progress: (text: string) => void;
+  alerted: Promise<unknown>;
+  steadyMs: number;
 }
 
 /** Waits for the steady state after the last fault. @param wasSustained whether a fault had a duration @throws Error if interrupted */
@@ -258,13 +263,7 @@ async function awaitRecovery(
   wasSustained: boolean,
   probeRunner: ProbeRunner,
   observer: RecoveryObserver,
-  {
-    clock,
-    signal,
-    progress,
-    alerted,
-    steadyMs,
-  }: { clock: Clock; signal: AbortSignal; progress: (text: string) => void; alerted: Promise<unknown>; steadyMs: number },
+  { clock, signal, progress, alerted, steadyMs }: RecoveryDeps,
   runFinished: AbortSignal,
 ): Promise<Recovery> {
   const { series } = probeRunner;
@@ -286,7 +285,7 @@ async function awaitRecovery(
   const unobserved = wasSustained ? unobservedDuring(series, first_ms, ended_ms) : [];
   return {
     isSteady: unrecovered.length === 0,
-    deadlineMs: ended_ms + limit_ms,
+    faultsEndedMs: ended_ms,
     findings: [...unrecovered, ...recoveredLate(series, first_ms, limit_ms), ...unobserved],
     stuck,
   };

@@ -2,6 +2,7 @@ import type { Pod, Stored } from "@flotilla/api";
 import { beforeFirst, errorMessage, type Logger } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
 import type { WorkloadSpec } from "../experiment/workload-types.ts";
+import { durationToMs } from "../kinds/duration.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
 import type { Metrics } from "../measure/metrics.ts";
 import type { Window } from "../measure/samples.ts";
@@ -72,12 +73,12 @@ export class Workloads {
    * Reads the final state, deletes the clients, checks their histories and runs the checks. Call it when the clients have stopped.
    * @param recovery undefined if the run was aborted. Nothing is read then, since the system may be in the middle of a failover
    */
-  async finish({ steadyMs, injected_ms }: Window, recovery: { isSteady: boolean; deadlineMs: number } | undefined): Promise<Checked> {
+  async finish({ steadyMs, injected_ms }: Window, recovery: { isSteady: boolean; faultsEndedMs: number } | undefined): Promise<Checked> {
     const { deps, workloads } = this;
-    const { checks } = this.experiment.spec;
+    const { checks, expect } = this.experiment.spec;
     await Promise.all(
       workloads.map(async (workload) => {
-        if (recovery) await workload.readFinalState(recovery.deadlineMs, this.listPods);
+        if (recovery) await workload.readFinalState(recovery.faultsEndedMs + durationToMs(expect.recovery), this.listPods);
         await workload.close().catch((error) => deps.log.warn("can't delete a workload's pods", { error: errorMessage(error) }));
       }),
     );
