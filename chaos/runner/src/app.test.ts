@@ -37,6 +37,7 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
     seed: 1,
     command: "run",
     undo: { discard: false, program: "flotilla" },
+    allowHostCommands: false,
     env: {},
     install: { node: "", dist: "", path: "" },
   };

@@ -39,8 +39,11 @@ export function chaosCommands(program: Command, context: Context): void {
   faultCommands(chaos, context);
 }
 
+const ALLOW_HOST_COMMANDS = ["--allow-host-commands", "trust the experiment to run commands on this host and to read its files"] as const;
+
 interface RunOptions {
   discard?: boolean;
+  allowHostCommands?: boolean;
   report?: string;
   runs?: number;
   seed?: number;
@@ -62,6 +65,7 @@ async function runOnCluster(context: Context, settings: Settings, args: readonly
     `--running-dir=${runningOf(settings)}`,
     `--program=${context.hostEnv.command}${settings.name === DEFAULT_NAME ? "" : ` --name ${settings.name}`}`,
     ...(options.discard ? ["--discard"] : []),
+    ...(options.allowHostCommands ? ["--allow-host-commands"] : []),
     ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
     ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
   ]);
@@ -73,6 +77,7 @@ async function runOnCluster(context: Context, settings: Settings, args: readonly
 function runCommands(chaos: Command, context: Context): void {
   const withRunOptions = (command: Command) =>
     common(command)
+      .option(...ALLOW_HOST_COMMANDS)
       .option("--runs <n>", "number of runs per experiment", count(1, 1_000))
       .option("--seed <n>", "random seed, to repeat the choices of an earlier run", parseInteger)
       .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)");
@@ -126,6 +131,7 @@ function exploreCommand(chaos: Command, context: Context): void {
     .option("--runs <n>", "how often to repeat the smallest failing schedule (default: 5)", count(1, 100))
     .option("--discard", DISCARD_HELP)
     .option("--save <file>", "the experiment file to write (default: NAME-SEED.yaml)")
+    .option(...ALLOW_HOST_COMMANDS)
     .option("--verbose", "print the events of each run")
     .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)")
     .action((file: string, options: CommonOptions & RunOptions & { for: string; save?: string; verbose?: boolean }) =>
