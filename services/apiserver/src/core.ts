@@ -131,7 +131,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const readiness = new Readiness(clock);
   const startHooks = new PostStartHooks(clock, config.livezGracePeriod_ms);
   const serverAddress = joinHostPort(config.advertiseAddress, config.securePort);
-  const documents = new Documents({
+  const documents = new Documents(deps, {
     definitions,
     aggregator,
     metrics,

@@ -1,6 +1,7 @@
 /**
  * Encodes OpenAPI v2 as protobuf, which kubectl up to 1.28 requests (message Document in gnostic's openapi_v2.proto). JSON
- * values without a message of their own (extensions, defaults, enums) are sent as YAML text in an Any.
+ * values without a message of their own (extensions, enums) are sent as YAML text in an Any. Defaults are left out, as upstream prunes them
+ * from v2: client-go rejects the whole document if its YAML parser can't read one of them.
  */
 
 import { beginMessage, newWriter, type Writer, writeDouble, writeInt, writeText } from "../protobuf/fields.ts";
@@ -149,8 +150,6 @@ function writeSchema(writer: Writer, schema: Json): void {
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 function writeCompound(writer: Writer, key: string, value: any): void {
   switch (key) {
-    case "default":
-      return message(writer, 5, () => writeText(writer, 2, yaml(value)));
     case "required":
       return texts(writer, 19, value);
     case "enum":

@@ -3,7 +3,7 @@
  * and schemas.
  */
 import { KUBERNETES_VERSION } from "@flotilla/base";
-import type { Definitions, ResourceDefinition } from "../definition.ts";
+import type { ResourceDefinition } from "../definition.ts";
 import type { SwaggerDocument } from "../swagger.ts";
 import { type Operation, operationsOf } from "./operations.ts";
 import { type Parameter, pathParameter, QUERY_PARAMETERS } from "./parameters.ts";
@@ -14,10 +14,11 @@ import { Components, loadDescriptions, PREFIX } from "./v3.ts";
 type Json = Record<string, unknown>;
 const PREFIX_V2 = "#/definitions/";
 
-export async function openApiV2(definitions: Definitions): Promise<SwaggerDocument> {
+/** Returns the document of these kinds, with all definitions that they refer to. */
+export async function openApiV2(kinds: readonly ResourceDefinition[]): Promise<SwaggerDocument> {
   const components = new Components(await loadDescriptions());
   const paths: Record<string, Json> = {};
-  for (const def of definitions.all()) Object.assign(paths, pathsOf(def, components.of(def)));
+  for (const def of kinds) Object.assign(paths, pathsOf(def, components.of(def)));
   const forV2 = (name: string, schema: Json) => schemaToV2(components.custom.has(name) ? rootForV2(schema) : schema);
   const schemas = Object.fromEntries([...components.schemas].map(([name, schema]) => [name, forV2(name, schema)]));
   return { swagger: "2.0", info: { title: "Kubernetes", version: KUBERNETES_VERSION }, paths, definitions: schemas };

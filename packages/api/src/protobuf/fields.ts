@@ -12,7 +12,9 @@ const LENGTH_DELIMITED = 2;
 
 export const writeInt = (writer: Writer, number: number, value: number | bigint): void =>
   void writer.varint(number * 8 + VARINT).varint(value);
-export const writeDouble = (writer: Writer, number: number, value: number): void => void writer.varint(number * 8 + DOUBLE).double(value);
+/** Integers beyond 2^53 are parsed as bigints, also where the schema has a float. */
+export const writeDouble = (writer: Writer, number: number, value: number | bigint): void =>
+  void writer.varint(number * 8 + DOUBLE).double(Number(value));
 export const writeText = (writer: Writer, number: number, value: string): void =>
   void writer.varint(number * 8 + LENGTH_DELIMITED).string(value);
 export const writeBytes = (writer: Writer, number: number, value: Uint8Array): void =>

@@ -13,7 +13,7 @@ type WriteMessage = (writer: Writer, number: number, type: StructType, tree: Tre
 
 /** Writes the value into the message that `writer` has open. */
 export function writeSchemaUnion(writer: Writer, union: SchemaUnion, value: unknown, write: WriteMessage): void {
-  const schema = (number: number, item: unknown) => write(writer, number, structOf(JSON_SCHEMA), item as Tree);
+  const schema = (number: number, item: unknown) => write(writer, number, structOf(JSON_SCHEMA), (item ?? {}) as Tree);
   if (union === "schemaOrBool") {
     // If there is a schema, additional properties are allowed.
     writeInt(writer, 1, value === false ? 0 : 1);

@@ -8,7 +8,6 @@ import {
   type ResourceDefinition,
   transitionTime,
 } from "@flotilla/api";
-import { zip } from "@flotilla/base";
 import { Reconciler, type Result, selfKey } from "@flotilla/controller";
 import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
@@ -21,7 +20,7 @@ import { forward, forwardUpgrade } from "../streams/forward.ts";
 import { startLocalServices } from "./autoregister.ts";
 import { AVAILABLE, checkServiceEndpoints, discoveryFailed, serviceOf, type Verdict } from "./availability.ts";
 import { identityHeaders } from "./identity.ts";
-import type { LegacyResource, Priorities, RemoteVersion } from "./merge.ts";
+import { type Priorities, parseResourceList, type RemoteVersion } from "./merge.ts";
 import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";
 import { type ProxyClient, RemoteClient, RemoteError } from "./remote-client.ts";
 
@@ -140,14 +139,15 @@ export class Aggregator {
   }
 
   /** Fetches the document with this path from all available extension servers. Those that don't return one are omitted. */
-  async documents(path: string): Promise<{ group: string; version: string; json: unknown; hash: string }[]> {
+  async documents(path: string): Promise<{ group: string; version: string; json: Record<string, unknown>; hash: string }[]> {
     const reachable = [...this.byName.values()].filter(({ available }) => available);
-    const results = await Promise.allSettled(reachable.map(({ api }) => this.client.getJson(api, path)));
-    return zip(reachable, results).flatMap(([{ group, version }, result]) => {
-      if (result.status === "rejected") return [];
-      const hash = createHash("sha256").update(JSON.stringify(result.value.json)).digest("hex").toUpperCase();
-      return [{ group, version, json: result.value.json, hash }];
-    });
+    const results = await Promise.allSettled(
+      reachable.map(async ({ api, group, version }) => {
+        const { json } = await this.client.getJson(api, path);
+        return { group, version, json, hash: createHash("sha256").update(JSON.stringify(json)).digest("hex").toUpperCase() };
+      }),
+    );
+    return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
   }
 
   private changed(name: string, api: APIService): void {
@@ -210,9 +210,9 @@ export class Aggregator {
     if (failure) return failure;
     try {
       const { json } = await this.client.getJson(remote.api, `/apis/${remote.group}/${remote.version}`);
-      const { resources } = json as { resources?: LegacyResource[] };
+      const resources = parseResourceList(json);
       if (!jsonEqual(resources, remote.resources)) this.revision++;
-      remote.resources = resources ?? [];
+      remote.resources = resources;
       return AVAILABLE;
     } catch (error) {
       const url = error instanceof RemoteError ? error.url : `https://${name}.${namespace}.svc`;

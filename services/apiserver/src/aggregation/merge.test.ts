@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AVAILABLE, checkServiceEndpoints, discoveryFailed } from "./availability.ts";
 import { identityHeaders } from "./identity.ts";
-import { mergeAggregated, mergeGroup, mergeGroupList, mergeSwagger, type Priorities } from "./merge.ts";
+import { mergeAggregated, mergeGroup, mergeGroupList, type Priorities, parseResourceList } from "./merge.ts";
 
 const priorities: Priorities = {
   group: (group) => ({ apps: 17_800, "b.example.com": 1_000, "a.example.com": 1_000 })[group] ?? 0,
@@ -57,13 +57,11 @@ test("aggregated discovery lists remote resources with their subresources, inclu
   ]);
 });
 
-test("an extension server's Swagger adds its own paths and their definitions, and replaces nothing", () => {
-  const local = { paths: { "/api/v1/pods": 1 }, definitions: { Pod: "ours" } };
-  const swagger = { paths: { "/apis/a.example.com/v1/widgets": 2, "/api/v1/pods": 3 }, definitions: { Pod: "theirs", Widget: "w" } };
-  assert.deepEqual(mergeSwagger(local, [{ group: "a.example.com", version: "v1", swagger }]), {
-    paths: { "/api/v1/pods": 1, "/apis/a.example.com/v1/widgets": 2 },
-    definitions: { Pod: "ours", Widget: "w" },
-  });
+test("a malformed resource list of an extension server is rejected", () => {
+  for (const resources of [{}, [null], [{}], [{ name: "a", kind: 1 }], [{ name: "a", verbs: "get" }], [{ name: "a", shortNames: [1] }]]) {
+    assert.throws(() => parseResourceList({ resources }), /not a valid APIResourceList/);
+  }
+  assert.deepEqual(parseResourceList({ resources: null }), []);
 });
 
 test("availability has upstream's order of checks, and its messages", () => {

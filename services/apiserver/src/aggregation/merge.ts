@@ -1,5 +1,5 @@
 /** Merges this server's discovery and OpenAPI documents with those of the extension servers. All functions are pure. */
-import { compareVersions } from "@flotilla/api";
+import { compareVersions, isObject } from "@flotilla/api";
 
 /** A group and version that an extension server serves, with its last discovery response. */
 export interface RemoteVersion {
@@ -20,6 +20,25 @@ export interface LegacyResource {
   verbs: string[];
   shortNames?: string[];
   categories?: string[];
+}
+
+/**
+ * Returns the resources of an extension server's APIResourceList. They become part of /apis, which no client could decode if a field had
+ * the wrong type.
+ * @throws Error if the list is malformed
+ */
+export function parseResourceList(list: Record<string, unknown>): LegacyResource[] {
+  const isText = (value: unknown) => typeof value === "string";
+  const isTextList = (value: unknown) => Array.isArray(value) && value.every(isText);
+  const isResource = (resource: unknown) =>
+    isObject(resource) &&
+    isText(resource["name"]) &&
+    ["singularName", "group", "version", "kind"].every((field) => isText(resource[field] ?? "")) &&
+    ["verbs", "shortNames", "categories"].every((field) => isTextList(resource[field] ?? []));
+
+  const resources = list["resources"] ?? [];
+  if (!Array.isArray(resources) || !resources.every(isResource)) throw new Error("the response is not a valid APIResourceList");
+  return resources;
 }
 
 export interface Priorities {
@@ -130,19 +149,4 @@ export function mergeOpenApiIndex(local: Json, remotes: readonly { group: string
     paths[path] = { serverRelativeURL: `/openapi/v3/${path}?hash=${hash}` };
   }
   return { ...local, paths };
-}
-
-/**
- * Adds the extension servers' groups to the Swagger document: their paths, and the definitions that these need. If a name is
- * taken already, its definition stays.
- */
-export function mergeSwagger(local: Json, remotes: readonly { group: string; version: string; swagger: Json }[]): Json {
-  const paths: Json = { ...local["paths"] };
-  const definitions: Json = { ...local["definitions"] };
-  for (const { group, version, swagger } of remotes) {
-    const prefix = `/apis/${group}/${version}/`;
-    for (const [path, item] of Object.entries((swagger["paths"] ?? {}) as Json)) if (path.startsWith(prefix)) paths[path] = item;
-    for (const [name, schema] of Object.entries((swagger["definitions"] ?? {}) as Json)) definitions[name] ??= schema;
-  }
-  return { ...local, paths, definitions };
 }

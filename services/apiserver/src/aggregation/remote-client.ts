@@ -1,6 +1,6 @@
 import { request } from "node:https";
 import { gunzipSync } from "node:zlib";
-import { type APIService, apiError } from "@flotilla/api";
+import { type APIService, apiError, isObject } from "@flotilla/api";
 import { type Random, readJson } from "@flotilla/base";
 import { type Address, serviceEndpoint } from "../network/service-endpoint.ts";
 import type { WatchCache } from "../storage/watch-cache.ts";
@@ -62,7 +62,7 @@ export class RemoteClient {
    * Fetches a JSON document from an extension server.
    * @throws RemoteError if the request fails, and ApiError ServiceUnavailable if the server's Service has no endpoint.
    */
-  async getJson(api: APIService, path: string): Promise<{ url: string; json: unknown }> {
+  async getJson(api: APIService, path: string): Promise<{ url: string; json: Record<string, unknown> }> {
     const identity = {
       "X-Remote-User": "system:kube-aggregator",
       "X-Remote-Group": "system:masters",
@@ -89,7 +89,9 @@ export class RemoteClient {
             const bytes = Buffer.concat(chunks);
             const text =
               response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: RESPONSE_BYTES_MAX }) : bytes;
-            resolve({ url, json: readJson(text.toString()) });
+            const json: unknown = readJson(text.toString());
+            if (isObject(json)) resolve({ url, json });
+            else fail("the response is not a JSON object");
           } catch (error) {
             fail(
               error instanceof SyntaxError ? "the response is not valid JSON" : `failed to read the response: ${(error as Error).message}`,

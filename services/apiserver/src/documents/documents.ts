@@ -3,25 +3,25 @@ import {
   aggregatedDiscovery,
   type Definitions,
   encodeSwagger,
+  isObject,
   legacyGroup,
   legacyGroupList,
   legacyResourceList,
   legacyVersions,
   OPENAPI_PROTOBUF,
-  openApiV2,
   openApiV3,
   openApiV3Index,
-  type SwaggerDocument,
 } from "@flotilla/api";
-import { hasLength } from "@flotilla/base";
+import { getOrInsert, hasLength } from "@flotilla/base";
 import { HealthMetrics, type ZPages } from "@flotilla/process";
 import type { Registry } from "prom-client";
 import type { Aggregator } from "../aggregation/aggregator.ts";
-import { mergeAggregated, mergeGroup, mergeGroupList, mergeOpenApiIndex, mergeSwagger } from "../aggregation/merge.ts";
+import { mergeAggregated, mergeGroup, mergeGroupList, mergeOpenApiIndex } from "../aggregation/merge.ts";
 import type { Call } from "../request/call.ts";
 import { methodNotAllowed, noSuchPath } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
 import { type HealthCheck, healthReply } from "./health.ts";
+import { buildSwagger, type SwaggerDeps } from "./swagger.ts";
 import { versionDocument } from "./version.ts";
 
 type Document = Extract<Reply, { type: "document" }>;
@@ -45,12 +45,14 @@ const JSON_TYPE = "application/json";
  * until a kind is added or removed.
  */
 export class Documents {
+  private readonly deps: SwaggerDeps;
   private readonly sources: DocumentSources;
-  private cached = new Map<string, Document>();
+  private cached = new Map<string, Promise<Document>>();
   private cachedRevision = "";
   private readonly health = new HealthMetrics();
 
-  constructor(sources: DocumentSources) {
+  constructor(deps: SwaggerDeps, sources: DocumentSources) {
+    this.deps = deps;
     this.sources = sources;
   }
 
@@ -87,14 +89,21 @@ export class Documents {
           ? "protobuf"
           : "";
     const key = `${path} ${flavor}`;
-    const known = this.cached.get(key);
-    if (known) return known;
+    // Concurrent requests share one build. Failures aren't kept, because clients choose the paths.
+    const { cached } = this;
+    return getOrInsert(cached, key, () =>
+      this.buildWithEtag(path, flavor).catch((error) => {
+        cached.delete(key);
+        throw error;
+      }),
+    );
+  }
+
+  private async buildWithEtag(path: string, flavor: string): Promise<Document> {
     const built = await this.build(path, flavor);
     if (!built) throw noSuchPath();
     const etag = `"${createHash("sha256").update(built.body).digest("hex").toUpperCase()}"`;
-    const document: Document = { ...built, headers: { ...built.headers, ETag: etag } };
-    this.cached.set(key, document);
-    return document;
+    return { ...built, headers: { ...built.headers, ETag: etag } };
   }
 
   private conditional(call: Call, document: Document): Document {
@@ -128,15 +137,7 @@ export class Documents {
       const remote = remotes.some(({ group, version }) => group === parts[3] && version === parts[4]);
       return json(remote ? await this.remoteSchema(path) : await openApiV3(definitions, parts[3], parts[4]));
     }
-    if (path === "/openapi/v2" && flavor === "protobuf") {
-      return {
-        type: "document",
-        code: 200,
-        contentType: OPENAPI_PROTOBUF,
-        body: Buffer.from(encodeSwagger(mergeSwagger(await openApiV2(definitions), await this.remoteSwagger()) as SwaggerDocument)),
-      };
-    }
-    if (path === "/openapi/v2") return json(mergeSwagger(await openApiV2(definitions), await this.remoteSwagger()));
+    if (path === "/openapi/v2") return this.swagger(flavor);
     if (path === "/.well-known/openid-configuration") return cacheForAnHour(json(this.sources.issuer.configuration));
     if (path === "/openid/v1/jwks") return cacheForAnHour(json(this.sources.issuer.keys, "application/jwk-set+json"));
     return undefined;
@@ -145,17 +146,19 @@ export class Documents {
   /** Returns the extension servers whose OpenAPI v3 index contains their own group and version. */
   private async remoteIndex(): Promise<{ group: string; version: string; hash: string }[]> {
     const responses = await this.sources.aggregator.documents("/openapi/v3");
-    return responses.filter(({ group, version, json }) => `apis/${group}/${version}` in ((json as { paths?: object }).paths ?? {}));
+    return responses.filter(({ group, version, json: { paths } }) => isObject(paths) && `apis/${group}/${version}` in paths);
   }
 
   private async remoteSchema(path: string): Promise<object | undefined> {
     const responses = await this.sources.aggregator.documents(path);
-    return responses.find(({ group, version }) => path.endsWith(`/${group}/${version}`))?.json as object | undefined;
+    return responses.find(({ group, version }) => path.endsWith(`/${group}/${version}`))?.json;
   }
 
-  private async remoteSwagger(): Promise<{ group: string; version: string; swagger: object }[]> {
-    const responses = await this.sources.aggregator.documents("/openapi/v2");
-    return responses.map(({ group, version, json }) => ({ group, version, swagger: json as object }));
+  private async swagger(flavor: string): Promise<Document | undefined> {
+    const { definitions, aggregator } = this.sources;
+    const document = await buildSwagger(definitions.all(), await aggregator.documents("/openapi/v2"), this.deps);
+    if (flavor !== "protobuf") return json(document);
+    return { type: "document", code: 200, contentType: OPENAPI_PROTOBUF, body: Buffer.from(encodeSwagger(document)) };
   }
 
   private paths(): string[] {

@@ -46,7 +46,12 @@ export function hasProtobuf(reply: Extract<Reply, { type: "object" | "list" | "w
   // A stored object has the kind of its definition, so the object itself needn't be read.
   const { definition } = reply;
   if (reply.type === "object" && !(reply.entry && definition)) return protobufSchemaOf(reply.object) !== undefined;
-  return definition !== undefined && protobufSchemaOf({ apiVersion: apiVersionOf(definition), kind: definition.kind }) !== undefined;
+  // A custom kind may be named like a built-in one, without having its fields.
+  return (
+    definition !== undefined &&
+    !definition.custom &&
+    protobufSchemaOf({ apiVersion: apiVersionOf(definition), kind: definition.kind }) !== undefined
+  );
 }
 
 export function protobufOf(object: { apiVersion?: string; kind?: string }): Buffer {

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import { until } from "@flotilla/testing";
 import { kubectl, kubectlVersions } from "@flotilla/testing/clients.ts";
+import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 
 /**
@@ -40,5 +42,28 @@ describe("OpenAPI for kubectl", () => {
       [...references].filter((target) => !definitions[target]),
       [],
     );
+  });
+
+  test("unusual CRDs leave OpenAPI v2 and the list of CRDs readable, and replace no built-in type", async () => {
+    const admin = Caller.admin(harness);
+    const crds = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+    const properties = { count: { type: "integer", maximum: 9223372036854775000n }, text: { type: "string", default: "\x7f" } };
+    // The second one's definition is named io.k8s.api.core.v1.Pod.
+    for (const [group, plural, kind] of [
+      ["example.com", "counters", "Counter"],
+      ["core.api.k8s.io", "impostors", "Pod"],
+    ]) {
+      const metadata = { name: `${plural}.${group}`, annotations: { "api-approved.kubernetes.io": "unapproved" } };
+      const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties } } }];
+      const { status, text } = await admin.post(crds, { metadata, spec: { group, scope: "Cluster", names: { plural, kind }, versions } });
+      assert.equal(status, 201, text);
+      await until(async () => (await admin.request(`/apis/${group}/v1/${plural}`)).status === 200);
+    }
+
+    for (const field of ["counters.count", "pods.spec"]) {
+      const { code, stderr } = await harness.kubectl(kubectl(), ["explain", field, "--output=plaintext-openapiv2"]);
+      assert.equal(code, 0, stderr);
+    }
+    assert.equal((await admin.request(crds, { headers: { accept: "application/vnd.kubernetes.protobuf" } })).status, 200);
   });
 });
