@@ -17,7 +17,7 @@ export function exportCommands(program: Command, context: Context): void {
   common(group.command("logs [dir]"))
     .summary("Write the cluster's logs and state to a directory")
     .description(
-      "Writes the logs, configuration and state of a cluster to an empty directory (default: a new temporary one), without keys, tokens, Secrets, or the logs of pods outside kube-system. It also works if the cluster is stopped or damaged.",
+      "Writes the logs, configuration and state of a cluster to an empty directory (default: a new temporary one), without keys, tokens, Secrets, or the logs of your own pods. It also works if the cluster is stopped or damaged.",
     )
     .action(async (requestedDir: string | undefined, options) => {
       const { hostEnv, clock } = context;
@@ -30,7 +30,13 @@ export function exportCommands(program: Command, context: Context): void {
       const dir = requestedDir === undefined ? mkdtempSync(join(tmpdir(), "flotilla-logs-")) : emptyDirectory(requestedDir);
       const doctor = async () =>
         (await runDoctor({ ...settings, output: "text" }, hostEnv, configOf(context, settings.name, {}, undefined))).report;
-      const { files, missing } = await exportLogs(settings.stateDir, dir, { clock, doctor, proxies: Object.values(hostEnv.proxies) });
+      const { files, missing, checkedForSecrets } = await exportLogs(settings.stateDir, dir, {
+        clock,
+        doctor,
+        proxies: Object.values(hostEnv.proxies),
+      });
+      if (!checkedForSecrets)
+        context.printErr("Warning: without the API, the components' logs and manifests were not searched for the values of Secrets.\n");
       if (settings.output === "json") return context.print(`${JSON.stringify({ dir, files, missing }, null, 2)}\n`);
       for (const line of missing) context.printErr(`Not exported: ${line}\n`);
       context.printErr(`Exported ${files} files of cluster "${settings.name}" to:\n`);

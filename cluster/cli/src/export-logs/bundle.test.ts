@@ -40,8 +40,10 @@ test("the bundle of a stopped and damaged cluster has its logs, but no credentia
     [join(node.etcdData, "wal.log")]: "Secret data",
     [join(node.kubelet, "pods/1/volumes/secret/a.log")]: "Secret data",
     [join(node.logs, "audit.log")]: "Secret data",
-    [join(node.logs, "kubelet.log")]: `${"old line\n".repeat(300_000)}last line\n`,
+    [join(node.logs, "kubelet.log")]: `${"old line\n".repeat(300_000)}Exec lifecycle hook ([sh]) failed: Secret data\nlast line\n`,
     [join(node.manifests, "etcd.yaml")]: "kind: Pod",
+    [join(node.podLogs, "kube-system_operator_3/manager/0.log")]: "Secret data",
+    [join(node.podLogs, "kube-system_etcd-cp1_2/sidecar/0.log")]: "Secret data",
     [join(node.podLogs, "default_app_1/app/0.log")]: "Secret data",
     [join(node.podLogs, "kube-system_etcd-cp1_2/etcd/0.log")]: key.replace(/^/gm, "2026-01-01T00:00:00Z stderr F "),
   };
@@ -53,7 +55,11 @@ test("the bundle of a stopped and damaged cluster has its logs, but no credentia
 
   const out = join(home, "out");
   const proxies = [`bob:${leaked.otherProxy}@proxy:3128`];
-  const { missing } = await exportLogs(layout.state, out, { clock: new FakeClock(), doctor: async () => "healthy", proxies });
+  const { missing, checkedForSecrets } = await exportLogs(layout.state, out, {
+    clock: new FakeClock(),
+    doctor: async () => "healthy",
+    proxies,
+  });
 
   const entries = readdirSync(out, { recursive: true, withFileTypes: true }).filter((entry) => !entry.isDirectory());
   const names = entries.map(({ parentPath, name }) => relative(out, join(parentPath, name))).sort();
@@ -69,6 +75,7 @@ test("the bundle of a stopped and damaged cluster has its logs, but no credentia
   for (const secret of [...Object.values(leaked), ...keyLines, "Secret data"]) assert.ok(!all.includes(secret), secret);
   for (const kept of ["started\n", "stopped\n", "[earlier lines are omitted]\nold line\n", "last line\n"])
     assert.ok(all.includes(kept), kept);
+  assert.equal(checkedForSecrets, false);
   assert.match(missing.join("\n"), /flotillad is not running/);
   assert.match(missing.join("\n"), /planted.log: it is a symbolic link/);
 });

@@ -3,6 +3,7 @@
  * 1. Every text passes through the redactor.
  * 2. A source that fails is listed in `missing.txt`, and doesn't affect the others.
  * 3. The cluster is only read.
+ * 4. The logs of the user's containers are never exported, so the bundle doesn't depend on the API to be free of their Secrets.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { arch, availableParallelism, release, totalmem } from "node:os";
@@ -28,8 +29,12 @@ export interface ExportDeps {
 /** Whether there is anything to export. A failed `flotilla up` leaves only flotillad's log. */
 export const hasClusterFiles = (stateDir: string): boolean => existsSync(stateDir) && ownershipOf(stateDir, CLUSTER_DIRECTORY) === "owned";
 
-/** Resolves to the number of files written to `dir`, and a line for each source that couldn't be read. */
-export async function exportLogs(stateDir: string, dir: string, deps: ExportDeps): Promise<{ files: number; missing: string[] }> {
+/** Resolves to the number of files written to `dir`, a line for each unreadable source, and whether the Secrets' values were known. */
+export async function exportLogs(
+  stateDir: string,
+  dir: string,
+  deps: ExportDeps,
+): Promise<{ files: number; missing: string[]; checkedForSecrets: boolean }> {
   const layout = clusterLayout(stateDir);
   const missing: string[] = [];
   async function attempt<T>(what: string, read: () => T | Promise<T>): Promise<T | undefined> {
@@ -69,7 +74,7 @@ export async function exportLogs(stateDir: string, dir: string, deps: ExportDeps
     write(name, await attempt(name, () => readTail(path)));
   }
   if (missing.length > 0) write("missing.txt", `${missing.join("\n")}\n`);
-  return { files, missing: missing.map(redact) };
+  return { files, missing: missing.map(redact), checkedForSecrets: api !== undefined };
 }
 
 const versions = (): string => `Flotilla: ${GIT_VERSION} (commit ${BUILD.commit})

@@ -21,16 +21,33 @@ function filesIn(dir: string, pattern = /./): string[] {
 /** Logs and their rotated copies. The audit log may contain the bodies of requests. */
 const LOG = /^(?!audit).*\.log(\.\d+)?$/;
 
+/** Flotilla's own containers. Any other may print a Secret that can't be redacted, such as one that was deleted since. */
+const COMPONENTS = [
+  "etcd",
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kube-proxy",
+  "kube-dns",
+  "ingress",
+  "cloud-controller-manager",
+  "cloud-disk",
+  "cluster-autoscaler",
+  "federation",
+];
+/** A component's pod is named after its container. */
+const COMPONENT_LOGS = new RegExp(`/kube-system_(${COMPONENTS.join("|")})-[^/]+/\\1$`);
+
 /** Returns the paths to export, the most important first. The nodes are found without cluster.json, which may be damaged. */
 export function exportedFiles(layout: Layout): string[] {
   const nodes = filesIn(dirname(layout.node("any").root)).map((root) => layout.node(basename(root)));
-  // Other pods belong to the user, and may print anything.
   const systemPods = nodes.flatMap(({ podLogs }) => filesIn(podLogs, /^kube-system_/));
+  const components = systemPods.flatMap((pod) => filesIn(pod)).filter((container) => COMPONENT_LOGS.test(container));
   return [
     layout.clusterFile,
     ...filesIn(layout.logs, LOG),
     ...nodes.flatMap(({ logs, manifests, cniConf }) => [...filesIn(logs, LOG), ...filesIn(manifests, /\.yaml$/), ...filesIn(cniConf)]),
-    ...systemPods.flatMap((pod) => filesIn(pod)).flatMap((container) => filesIn(container, LOG)),
+    ...components.flatMap((container) => filesIn(container, LOG)),
   ];
 }
 

@@ -48,12 +48,12 @@ export function apiState(clock: Clock, { state }: Layout): Promise<{ files: Reco
   return withApi(clock, state, ({ api }) =>
     withTimeout(clock, TIMEOUT_MS, async (signal) => {
       const list = async <T extends KubeObject>(type: ResourceType<T>) => (await api.list(type, { limit: OBJECTS_MAX, signal })).items;
-      const [nodes, pods, events, secrets] = await Promise.all([list(Nodes), list(Pods), list(Events), list(Secrets)]);
+      const [nodes, pods, events, secrets] = await Promise.all([list(Nodes), list(Pods), list(Events), api.list(Secrets, { signal })]);
       const toYaml = (items: readonly object[]) =>
         stringify(items, (key, value) => (key === "managedFields" ? undefined : value), { lineWidth: 0 });
       return {
         files: { "nodes.yaml": toYaml(nodes), "pods.yaml": toYaml(pods.map(summarizePod)), "events.yaml": toYaml(events) },
-        secrets: valuesOfSecrets(secrets),
+        secrets: valuesOfSecrets(secrets.items),
       };
     }),
   );

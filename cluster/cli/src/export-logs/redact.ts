@@ -9,6 +9,8 @@ const SECRET_LENGTH_MAX = 4096;
 
 /** The usual forms of credentials. The first group, if there is one, is kept. */
 const PATTERNS: readonly RegExp[] = [
+  // The kubelet quotes the command and the output of a failed hook, which come from the user's container.
+  /(Exec lifecycle hook ).*/g,
   // A PEM key. Each line may have the prefix of a log format.
   /(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[\s\S]{0,20000}?(?=-----END |$)/g,
   // The user and password in a URL, such as a proxy's.

@@ -15,7 +15,12 @@ export function bugReportSuite(cluster: TestCluster): void {
     const all = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), "utf8")).join("\n");
     assert.match(readFileSync(join(dir, "doctor.txt"), "utf8"), cluster.uid === undefined ? /✓ cgroups/ : /! cgroups: .* not enforced/);
     assert.ok(files.some(({ name }) => name === "kubelet.log"));
-    assert.ok(files.some(({ parentPath }) => parentPath.includes("kube-system_etcd-cp1")));
+    for (const pod of ["etcd-cp1", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kube-dns"]) {
+      assert.ok(
+        files.some(({ parentPath }) => parentPath.includes(`kube-system_${pod}`)),
+        `the bundle has no log of ${pod}`,
+      );
+    }
 
     const state = join(cluster.stateDir, cluster.name);
     const { token } = JSON.parse(readFileSync(join(state, "dashboard.json"), "utf8"));
