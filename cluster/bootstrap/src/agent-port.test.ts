@@ -20,7 +20,7 @@ test("an agent's port only admits the API server's client certificate of its own
   writeFileSync(join(dir, "ca.crt"), ca.cert);
   const agent = createServer((socket) => socket.end("hello"));
   await listenUnix(agent, join(dir, "agent.sock"));
-  const port = agentPortServer(deps, { socket: join(dir, "agent.sock"), pki: dir }).listen(0, "127.0.0.1");
+  const port = agentPortServer(deps, { socket: join(dir, "agent.sock"), pki: dir, handshakeTimeout_ms: 600_000 }).listen(0, "127.0.0.1");
   await once(port, "listening");
   const tunnel = agentTunnel(`127.0.0.1:${(port.address() as AddressInfo).port}`, dir);
   await listenUnix(tunnel, join(dir, "tunnel.sock"));
@@ -38,6 +38,13 @@ test("an agent's port only admits the API server's client certificate of its own
   assert.equal(await receive(ca, "kube-apiserver-kubelet-client"), "hello");
   assert.equal(await receive(ca, "system:node:madrid"), "");
   assert.equal(await receive(createCa("kubernetes", env), "kube-apiserver-kubelet-client"), "");
+
+  for (let i = 0; i < 300; i++) {
+    const idle = connect((port.address() as AddressInfo).port, "127.0.0.1").on("error", () => {});
+    t.after(() => idle.destroy());
+    await once(idle, "connect");
+  }
+  assert.equal(await receive(ca, "kube-apiserver-kubelet-client"), "hello", "idle connections don't lock it out");
 });
 
 test("a client that never starts the TLS handshake is disconnected, so that it can't occupy the port", async (t) => {

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
+import { ConnectionLimiter } from "@flotilla/base";
 import { joinSockets } from "@flotilla/forwarding/tunnel.ts";
 import { createCa } from "@flotilla/pki";
 import type { BaseDeps } from "@flotilla/process";
@@ -34,7 +35,7 @@ export function agentPortServer(
   });
   // Node.js only reports a handshake timeout. The connection would keep its slot forever.
   server.on("tlsClientError", (_error, client) => client.destroy());
-  server.maxConnections = CONNECTIONS_MAX;
+  new ConnectionLimiter(server, undefined, { unauthenticated_max: CONNECTIONS_MAX });
   return server;
 }
 

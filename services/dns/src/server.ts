@@ -1,7 +1,7 @@
 import dgram from "node:dgram";
 import net from "node:net";
 import type { Duplex } from "node:stream";
-import type { Clock, Logger } from "@flotilla/base";
+import { type Clock, ConnectionLimiter, type Logger } from "@flotilla/base";
 import type { Handler } from "./handler.ts";
 import { frame } from "./upstream.ts";
 import { QUERY_BYTES_MAX } from "./wire.ts";
@@ -57,7 +57,7 @@ export async function listen(
     socket.on("close", () => streams.delete(socket));
     serveStream(socket, socket.remoteFamily === "IPv6" ? "2" : "1", handler, deps);
   });
-  tcp.maxConnections = TCP_LIMIT;
+  new ConnectionLimiter(tcp, undefined, { unauthenticated_max: TCP_LIMIT });
   try {
     await new Promise<void>((resolve, reject) => {
       tcp.once("error", reject);

@@ -17,6 +17,7 @@ import { dualStackSuite } from "./suites/dual-stack.ts";
 import { faultsSuite } from "./suites/faults.ts";
 import { fullDiskSuite } from "./suites/full-disk.ts";
 import { ingressSuite } from "./suites/ingress.ts";
+import { listeningPortsSuite } from "./suites/listening-ports.ts";
 import { networkSuite } from "./suites/network.ts";
 import { nodeShellSuite } from "./suites/node-shell.ts";
 import { processesSuite } from "./suites/processes.ts";
@@ -76,6 +77,7 @@ function suite(uid: number | undefined): void {
     group("storage", storageSuite, ...(uid === undefined ? [dualStackSuite, ingressSuite] : []));
   });
 
+  if (uid === undefined) listeningPortsSuite(cluster);
   bugReportSuite(cluster);
   nodeShellSuite(cluster);
 

@@ -2,7 +2,7 @@ import http, { type IncomingMessage, ServerResponse } from "node:http";
 import http2, { type Http2ServerRequest, type Http2ServerResponse, type SecureServerOptions } from "node:http2";
 import net, { type AddressInfo, type Server, type Socket } from "node:net";
 import { createSecureContext, type SecureContext, Server as TlsServer } from "node:tls";
-import type { Clock, Logger } from "@flotilla/base";
+import { type Clock, ConnectionLimiter, type Logger } from "@flotilla/base";
 import type { Certificate, Entry, RoutingTable } from "../routing/table.ts";
 import { Connections, IDLE_MS } from "./connections.ts";
 import type { Handler } from "./handler.ts";
@@ -84,7 +84,7 @@ export class PortServers {
       this.upgrade(listening.entry, request, socket, head);
     };
     listening.server = entry.certificates ? this.secure(listening, handle, upgrade) : plain(connections, handle, upgrade);
-    listening.server.maxConnections = CONNECTIONS_MAX;
+    new ConnectionLimiter(listening.server, undefined, { unauthenticated_max: CONNECTIONS_MAX });
     await new Promise<void>((resolve) => {
       listening.server.once("error", (error) => {
         this.log.error("cannot listen", { port: entry.port, error });
