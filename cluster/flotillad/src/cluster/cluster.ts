@@ -21,7 +21,7 @@ import {
   ServiceForwards,
 } from "../access/index.ts";
 import { adminKubeconfig, etcdCredentials } from "../certificates/index.ts";
-import { type ClusterState, writeState } from "../config/index.ts";
+import { type ClusterState, type DownCause, recordDown, writeState } from "../config/index.ts";
 import { HostServices, tryOpenUplink, type Uplink } from "../egress/index.ts";
 import {
   type ComponentStatus,
@@ -153,10 +153,9 @@ export class Cluster {
     return this.state.down.includes(node.name) || this.state.restoring ? node.configure() : node.start();
   }
 
-  /** Records that the user stopped or killed a node (`down`), or started it. A node stays down until it is explicitly started. */
-  setDown(name: string, down: boolean): void {
-    const others = this.state.down.filter((other) => other !== name);
-    this.state.down = down ? [...others, name] : others;
+  /** Records that a node was stopped or killed (`down`), or started. A node stays down until it is explicitly started. */
+  setDown(name: string, down: boolean, cause?: DownCause): void {
+    recordDown(this.state, [name], down, cause);
     this.save();
     this.updateRoutes().catch((error) => this.deps.log.debug("could not update the routes into the cluster", { error }));
   }

@@ -17,8 +17,10 @@ export interface ClusterState {
   spec: ClusterSpec;
   /** The desired state: whether the user last started or stopped the whole cluster. */
   desired: "running" | "stopped";
-  /** Nodes that the user has stopped or killed individually. */
+  /** Nodes that were stopped or killed individually. */
   down: string[];
+  /** Those of `down` that a fault has powered off, and that start when it is healed. */
+  downByFault?: string[];
   /** Hollow nodes that are paused. Real nodes know that themselves. */
   pausedHollow?: string[] | undefined;
   /** Hollow nodes that were removed from the spec, but not yet from the API. */

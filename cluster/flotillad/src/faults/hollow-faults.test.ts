@@ -71,3 +71,13 @@ test("a restarted process gets the faults again, and removed nodes lose theirs",
   hollow.specChanged(before);
   assert.deepEqual([state.pausedHollow, state.down, state.leavingHollow], [["hollow-1"], [], ["hollow-1000"]]);
 });
+
+test("healing doesn't start nodes that the user killed before or during the fault", async () => {
+  const { state, hollow, split } = await setUp();
+  const fault = split({ kind: { $case: "power", value: { nodes: ["hollow-1", "hollow-2", "hollow-3"] } } }).hollow!;
+  await hollow.setPower(["hollow-1"], "dead");
+  await fault.apply();
+  await hollow.setPower(["hollow-2"], "dead");
+  await fault.heal();
+  assert.deepEqual(state.down, ["hollow-1", "hollow-2"]);
+});

@@ -4,7 +4,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { type Fault, type NetworkFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { describeNodes, type HollowNodes, notOnHollowNode } from "../nodes/index.ts";
 
-type Hollow = Pick<HollowNodes, "has" | "stateOf" | "setPower" | "partition">;
+type Hollow = Pick<HollowNodes, "has" | "stateOf" | "setPower" | "restorePower" | "partition">;
 
 /** A fault's part on hollow nodes, and what remains for the real ones. At least one of them is set. */
 export interface SplitFault {
@@ -90,6 +90,7 @@ class HollowPowerFault implements InjectedFault {
   private readonly names: readonly string[];
   private readonly power: "paused" | "dead";
   private readonly hit = new Set<string>();
+  private pausedBefore: ReadonlySet<string> | undefined;
 
   constructor(hollow: Hollow, names: readonly string[], power: "paused" | "dead") {
     this.hollow = hollow;
@@ -99,8 +100,9 @@ class HollowPowerFault implements InjectedFault {
   }
 
   async apply(): Promise<void> {
+    this.pausedBefore ??= new Set(this.inState("paused"));
     const running = this.inState("running");
-    if (running.length > 0) await this.hollow.setPower(running, this.power);
+    if (running.length > 0) await this.hollow.setPower(running, this.power, "fault");
     for (const name of running) this.hit.add(name);
   }
 
@@ -110,7 +112,7 @@ class HollowPowerFault implements InjectedFault {
   }
 
   heal(): Promise<void> {
-    return this.hollow.setPower(this.inState(this.power), "running");
+    return this.hollow.restorePower(this.inState(this.power).filter((name) => this.hit.has(name) || !this.pausedBefore?.has(name)));
   }
 
   /** The pool may have shrunk since the fault began. */

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PowerRequest_Action as Action } from "@flotilla/rpc/node";
+import { type DownCause, recordDown } from "../config/index.ts";
 import { type PoweredNode, SimultaneousPowerFault } from "./simultaneous-power-fault.ts";
 
 const STATES: Partial<Record<Action, PoweredNode["state"]>> = {
@@ -27,8 +28,10 @@ function twoNodes(failing?: Action) {
       if (this.state === "dead") this.state = "running";
     },
   }));
-  const fault = new SimultaneousPowerFault({ setDown: () => {} }, nodes, undefined);
-  return { fault, calls, states: () => nodes.map(({ state }) => state) };
+  const state = { down: [] };
+  const cluster = { state, setDown: (name: string, down: boolean, cause?: DownCause) => recordDown(state, [name], down, cause) };
+  const fault = new SimultaneousPowerFault(cluster, nodes, undefined);
+  return { cluster, nodes, fault, calls, states: () => nodes.map(({ state }) => state) };
 }
 
 test("no node loses power before all are frozen", async () => {
@@ -48,4 +51,21 @@ test("if a node can't be frozen, healing resumes the others", async () => {
   assert.equal((await fault.effect()).hits, 0);
   await fault.heal();
   assert.deepEqual(states(), ["running", "running"]);
+});
+
+test("a node that the user kills during the fault stays off, even if the next flotillad heals it", async () => {
+  const { cluster, nodes, fault, states } = twoNodes();
+  await fault.apply();
+  cluster.setDown("b", true);
+  await fault.apply();
+  await new SimultaneousPowerFault(cluster, nodes, undefined).heal();
+  assert.deepEqual(states(), ["running", "dead"]);
+});
+
+test("a fault that is refused because of a paused node doesn't resume it", async () => {
+  const { nodes, fault, states } = twoNodes();
+  await nodes[0]!.power(Action.FREEZE);
+  await assert.rejects(fault.apply(), /a is not running/);
+  await fault.heal();
+  assert.deepEqual(states(), ["paused", "running"]);
 });

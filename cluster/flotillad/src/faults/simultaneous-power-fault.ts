@@ -3,7 +3,10 @@ import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { PowerRequest_Action as Action } from "@flotilla/rpc/node";
 import type { Cluster } from "../cluster/index.ts";
+import { type DownNodes, findDownByUser } from "../config/index.ts";
 import type { NodeHandle } from "../nodes/index.ts";
+
+type PowerRecord = Pick<Cluster, "setDown"> & { state: DownNodes };
 
 export type PoweredNode = Pick<NodeHandle, "name" | "state" | "container" | "frozen_ms" | "power" | "start">;
 
@@ -13,14 +16,15 @@ export type PoweredNode = Pick<NodeHandle, "name" | "state" | "container" | "fro
  */
 export class SimultaneousPowerFault implements InjectedFault {
   since_ms: number | undefined;
-  private readonly cluster: Pick<Cluster, "setDown">;
+  private readonly cluster: PowerRecord;
   private readonly nodes: readonly PoweredNode[];
   private readonly limit: string | undefined;
   /** The time between the first and the last node's freeze. */
   private spread_ms = 0;
+  private wasRefused = false;
 
   /** @param limit how the failure differs from a real one in this cluster */
-  constructor(cluster: Pick<Cluster, "setDown">, nodes: readonly PoweredNode[], limit: string | undefined) {
+  constructor(cluster: PowerRecord, nodes: readonly PoweredNode[], limit: string | undefined) {
     this.cluster = cluster;
     this.nodes = nodes;
     this.limit = limit;
@@ -29,7 +33,7 @@ export class SimultaneousPowerFault implements InjectedFault {
   async apply(): Promise<void> {
     if (this.since_ms === undefined) await this.freeze();
     const powered = this.nodes.filter(({ state }) => state !== "dead");
-    for (const { name } of powered) this.cluster.setDown(name, true);
+    for (const { name } of powered) this.cluster.setDown(name, true, "fault");
     await allOrFirstError(powered.map((node) => node.power(Action.CUT)));
   }
 
@@ -41,18 +45,21 @@ export class SimultaneousPowerFault implements InjectedFault {
   }
 
   async heal(): Promise<void> {
+    if (this.wasRefused) return;
     const restore = async (node: PoweredNode) => {
       if (node.container === "absent") return; // it starts with its container
       this.cluster.setDown(node.name, false);
       await node.start();
       if (node.state === "paused") await node.power(Action.RESUME); // the fault failed after the freeze
     };
-    await allOrFirstError(this.nodes.map(restore));
+    const keptDown = findDownByUser(this.cluster.state);
+    await allOrFirstError(this.nodes.filter(({ name }) => !keptDown.has(name)).map(restore));
   }
 
   private async freeze(): Promise<void> {
     const { nodes } = this;
     const stopped = nodes.find(({ state }) => state !== "running");
+    this.wasRefused = stopped !== undefined;
     if (stopped) throw new UsageError(`${stopped.name} is not running`);
     await allOrFirstError(nodes.map((node) => node.power(Action.PREPARE_FREEZE)));
     await allOrFirstError(nodes.map((node) => node.power(Action.FREEZE)));

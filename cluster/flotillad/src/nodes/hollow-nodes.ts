@@ -1,7 +1,7 @@
 import { type HollowNodeSpec, hollowNodesOf } from "@flotilla/api/hollow.ts";
 import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
 import { type ClusterSpec, hollowCountOf, nodeLeaseDuration_s } from "@flotilla/cluster-spec";
-import type { ClusterState } from "../config/index.ts";
+import { type ClusterState, type DownCause, findDownByUser, recordDown } from "../config/index.ts";
 import { HOLLOW_COMPONENT, type HollowProcess } from "./hollow-process.ts";
 
 /** How soon a process that was restarted after a crash gets its nodes back. */
@@ -106,15 +106,21 @@ export class HollowNodes {
   }
 
   /** Powers nodes on or off, or pauses them, all at the same instant. @throws Error if their process doesn't respond */
-  setPower(names: readonly string[], power: HollowPower): Promise<void> {
+  setPower(names: readonly string[], power: HollowPower, cause?: DownCause): Promise<void> {
+    recordDown(this.state, names, power === "dead", cause);
     const changed = new Set(names);
-    const update = (list: readonly string[], isListed: boolean) => [
-      ...list.filter((name) => !changed.has(name)),
-      ...(isListed ? changed : []),
-    ];
-    this.state.down = update(this.state.down, power === "dead");
-    this.state.pausedHollow = update(this.state.pausedHollow ?? [], power === "paused");
+    const otherPaused = (this.state.pausedHollow ?? []).filter((name) => !changed.has(name));
+    this.state.pausedHollow = power === "paused" ? [...otherPaused, ...changed] : otherPaused;
     return this.sync();
+  }
+
+  /** Runs nodes again after a fault, except those that the user has powered off. */
+  restorePower(names: readonly string[]): Promise<void> {
+    const keptDown = findDownByUser(this.state);
+    return this.setPower(
+      names.filter((name) => !keptDown.has(name)),
+      "running",
+    );
   }
 
   /** Disconnects nodes from the API servers until it is called for the same fault without nodes. */
