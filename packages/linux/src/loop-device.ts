@@ -1,6 +1,17 @@
 // Loop devices (loop(4)), and what a power failure does to the file systems on them.
 
-import { closeSync, constants, fstatSync, openSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  type StatsFs,
+  statfsSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { basename } from "node:path";
 import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
 import { ioctl, mknod } from "./syscalls.ts";
@@ -14,6 +25,11 @@ const LOOP_MAJOR = 7;
 const LOOP_CONTROL = { major: 10, minor: 237 };
 /** The kernel hands out the lowest free number, so this limits the loop devices of the whole host. */
 const DEVICE_FILES = 512;
+
+/** What ext4 reserves for its metadata by default: 2 % of the blocks, up to this many. */
+const MAX_METADATA_BLOCKS = 4096;
+/** The unit of `st_blocks`. */
+const SECTOR_BYTES = 512;
 
 export interface LoopDevice {
   /** Such as "/dev/loop3". */
@@ -45,6 +61,39 @@ export function discardUnsyncedWrites(directory: string, image: string): void {
   try {
     if (loopDeviceWith(fstatSync(fd, { bigint: true }).dev)?.image === image)
       ioctl(fd, FS_IOC_SHUTDOWN, Uint32Array.of(SHUTDOWN_NOLOGFLUSH));
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** Returns the space that a file system's cached writes and preallocated files don't occupy in its sparse image yet. */
+export function measureUnwrittenBytes(directory: string, image: string): number {
+  const bytes = withFileSystem(
+    directory,
+    image,
+    ({ blocks, bfree, bsize }) => (blocks - bfree) * bsize - statSync(image).blocks * SECTOR_BYTES,
+  );
+  return Math.max(0, bytes ?? 0);
+}
+
+/**
+ * Reserves the free space of an ext4 file system beyond `maxBytes`, so that not even root can use it. It writes nothing to the image, and
+ * lasts until the next call or mount. See `reserved_clusters` in the kernel's Documentation/admin-guide/ext4.rst.
+ */
+export function limitAvailableSpace(directory: string, image: string, maxBytes: number): void {
+  withFileSystem(directory, image, ({ blocks, bfree, bsize }, device) => {
+    const reserved = Math.max(Math.min(blocks / 50, MAX_METADATA_BLOCKS), bfree - maxBytes / bsize);
+    writeFileSync(`/sys/fs/ext4/${basename(device.path)}/reserved_clusters`, String(Math.floor(reserved)));
+  });
+}
+
+/** Calls `use` only if the directory is on this image. Meanwhile, its loop device can't be freed and given to someone else. */
+function withFileSystem<T>(directory: string, image: string, use: (stats: StatsFs, device: LoopDevice) => T): T | undefined {
+  const fd = unlessErrorCode(["ENOENT", "EIO"], () => openSync(directory, "r"));
+  if (fd === undefined) return undefined;
+  try {
+    const device = loopDeviceWith(fstatSync(fd, { bigint: true }).dev);
+    return device?.image === image ? use(statfsSync(`/proc/self/fd/${fd}`), device) : undefined;
   } finally {
     closeSync(fd);
   }

@@ -147,7 +147,7 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     await cluster.becomes("node/worker1", ".status.capacity.memory", "1Gi");
   });
 
-  test("after the host's disk was full, the nodes recover with all synced writes", async () => {
+  test("after the host's disk was suddenly full, the nodes recover with all synced writes", async () => {
     await shell(cluster, "writer", "echo synced | dd of=/data/file conv=fsync");
     // Otherwise the space of the files that earlier tests have deleted would reach the host later, and make room again.
     for (const node of ["cp1", "worker1", "worker2"]) {
@@ -156,10 +156,17 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     }
     const ballast = join(cluster.stateDir, "ballast");
     const { bavail, bsize } = statfsSync(cluster.stateDir);
-    await ok("fallocate", ["--length", String(bavail * bsize - 20 * MIB), ballast]);
-    assert.notEqual((await cluster.exec("writer", "dd", "if=/dev/zero", "of=/data/big", "bs=1M", "count=100", "conv=fsync")).code, 0);
-    await eventually("worker2's disk has failed", () => diskOf("worker2").state === "failed");
-    rmSync(ballast);
+    // A running flotillad would limit the disks before they fail.
+    const flotillad = Number(await ok("pgrep", ["-of", `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${state}`]));
+    process.kill(flotillad, "SIGSTOP");
+    try {
+      await ok("fallocate", ["--length", String(bavail * bsize - 20 * MIB), ballast]);
+      assert.notEqual((await cluster.exec("writer", "dd", "if=/dev/zero", "of=/data/big", "bs=1M", "count=100", "conv=fsync")).code, 0);
+      await eventually("worker2's disk has failed", () => diskOf("worker2").state === "failed");
+    } finally {
+      rmSync(ballast, { force: true });
+      process.kill(flotillad, "SIGCONT");
+    }
     await shell(cluster, "writer", "rm -f /data/big; echo a | dd of=/data/other conv=fsync");
     assert.equal(await shell(cluster, "writer", "cat /data/file"), "synced");
     await cluster.fastKubectl("get", "configmap", "acknowledged");
@@ -172,6 +179,29 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     assert.deepEqual(readdirSync(join(state, "nodes/cp1")), []);
     await cluster.flotilla(["start"]);
     assert.equal(await shell(cluster, "writer", "cat /data/file"), "again");
+  });
+
+  test("a node has no more free space than the host, and a worker that fills it doesn't stop etcd", async () => {
+    const ballast = join(cluster.stateDir, "ballast");
+    const file = join(state, "nodes/worker1/big");
+    const available = async (node: string) => (await statsOf(node)).fs.availableBytes;
+    const { bavail, bsize } = statfsSync(cluster.stateDir);
+    await ok("fallocate", ["--length", String(bavail * bsize - 400 * MIB), ballast]);
+    try {
+      await eventually("worker2 reports what the host has left", async () => (await available("worker2")) < 400 * MIB);
+      await assert.rejects(ok("dd", ["if=/dev/zero", `of=${file}`, "bs=1M", "count=450"]), /No space left on device/);
+      await diskOf("worker1").sync();
+      await eventually("worker2 has disk pressure", async () => (await condition("worker2", "DiskPressure")) === "True");
+      await cluster.fastKubectl("create", "configmap", "host-is-full");
+      for (const node of ["cp1", "worker1", "worker2"]) assert.equal(diskOf(node).state, "mounted");
+    } finally {
+      for (const path of [ballast, file]) rmSync(path, { force: true });
+    }
+
+    await eventually("worker2 has room again", async () => (await condition("worker2", "DiskPressure")) === "False");
+    await cluster.fastKubectl("delete", "pod", "writer");
+    await run("reader", "worker2", "sleep 9999", "small");
+    assert.equal(await shell(cluster, "reader", "echo a | dd of=/data/other conv=fsync 2>/dev/null && cat /data/file"), "again");
   });
 
   test("down leaves no mount or loop device behind, even if disks have failed or were deleted", async () => {

@@ -22,6 +22,7 @@ export async function serveCluster(layout: Layout, deps: DaemonDeps, dashboardOp
   await dashboard.open();
   const resumed = daemon.resume();
   void resumed.then(() => daemon.watchDisks());
+  void daemon.limitDisks();
   const server = await startServer({
     address: `unix:${layout.controlSocket}`,
     services: [bind(ControlService, flotilladHandlers(daemon, dashboard))],

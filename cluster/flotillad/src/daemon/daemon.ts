@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { Backoff, errorMessage, Mutex, sleep } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import {
@@ -30,7 +30,16 @@ import { type ClusterState, checkFlags, parseUpRequest, readState, upstreamEtcd 
 import { DISK_FULL_BYTES, type Finding, formatFinding, isProblem } from "../doctor/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
-import { checkResources, chooseNodeStorage, ENGINE_POOLS, freeSpace_bytes, manifestWriter, nodeShell, thisHost } from "../nodes/index.ts";
+import {
+  checkResources,
+  chooseNodeStorage,
+  ENGINE_POOLS,
+  freeSpace_bytes,
+  limitDisksToHost,
+  manifestWriter,
+  nodeShell,
+  thisHost,
+} from "../nodes/index.ts";
 import { ensureRegistryBinary } from "../registry/index.ts";
 import {
   type CloneSource,
@@ -43,6 +52,7 @@ import {
   SnapshotStore,
   saveSnapshot,
 } from "../snapshots/index.ts";
+import { RangeClaims } from "./range-claims.ts";
 import { forContainers } from "./up/container-request.ts";
 import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
 import { rollOut } from "./up/rollout.ts";
@@ -62,6 +72,7 @@ const TIMEOUT_MS = 120_000;
 const STOP_GRACE_MS = 3000;
 const RESUME_RETRY = { initial_ms: 200, max_ms: 5000 };
 const DISK_CHECK_INTERVAL_MS = 10_000;
+const DISK_LIMIT_INTERVAL_MS = 1000;
 
 /** Manages the lifecycle of one cluster for the control API. */
 export class Daemon {
@@ -73,12 +84,15 @@ export class Daemon {
   private readonly released = new AbortController();
   /** Aborted and replaced when the cluster is stopped, which cancels all pending starts. */
   private starting = new AbortController();
+  private readonly rangeClaims: RangeClaims;
   readonly faults: ClusterFaults;
   readonly snapshots: SnapshotDeps;
 
   constructor(layout: Layout, deps: DaemonDeps) {
     this.layout = layout;
     this.deps = deps;
+    // Only root's clusters get routes on the host. Rootless ones just avoid the others in their directory.
+    this.rangeClaims = new RangeClaims(deps.isRoot ? "host" : dirname(layout.state));
     const state = readState(layout.clusterFile);
     if (state) this.current = this.newCluster(state);
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
@@ -109,6 +123,22 @@ export class Daemon {
     while (!this.released.signal.aborted) {
       if (await launched().catch((error) => void log.error("could not resume the cluster", { error }))) return;
       await sleep(clock, backoff.next(""), this.released.signal);
+    }
+  }
+
+  /** Keeps the free space of the nodes' disks within the host's. Runs until `release`. */
+  async limitDisks(): Promise<void> {
+    const { clock, log } = this.deps;
+    let lastProblem = "";
+    while (!this.released.signal.aborted) {
+      try {
+        const spec = this.running()?.spec;
+        if (spec?.nodeStorage?.kind === "disk") limitDisksToHost(this.layout, spec.nodes);
+      } catch (error) {
+        if (errorMessage(error) !== lastProblem) log.warn("could not limit the nodes' disks to the host's free space", { error });
+        lastProblem = errorMessage(error);
+      }
+      await sleep(clock, DISK_LIMIT_INTERVAL_MS, this.released.signal);
     }
   }
 
@@ -312,6 +342,7 @@ export class Daemon {
   /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
   release(): void {
     this.released.abort();
+    this.rangeClaims.release();
     this.current?.release();
   }
 
@@ -426,7 +457,8 @@ export class Daemon {
   /** Chooses the spec of a new cluster, and checks that this host can run it. */
   private async plan(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<ClusterSpec> {
     const reserved = this.deps.driver.kind === "containers" ? ENGINE_POOLS : [];
-    const { spec: first, runtimeNote, findings } = await planCluster(this.layout, config, requested, this.deps, reserved);
+    const planAround = (claimed: readonly string[]) => planCluster(this.layout, config, requested, this.deps, [...reserved, ...claimed]);
+    const { spec: first, runtimeNote, findings } = await this.rangeClaims.choose(planAround);
     const spec = requested.etcdBinary ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) } : first;
     validateSpec(spec);
     const errors = findings.filter(({ status }) => status === "error").map((finding) => ` ✗ ${formatFinding(finding)}`);

@@ -1,4 +1,4 @@
-import { createServer } from "node:net";
+import { createServer, type Server } from "node:net";
 import { type Clock, sleep } from "@flotilla/base";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 
@@ -22,12 +22,13 @@ export async function acquireSingletonLock(name: string, controlSocket: string, 
   }
 }
 
-function tryLock(name: string): Promise<boolean> {
+/** Resolves to the server that holds the lock until it is closed, or to undefined if the lock is taken. */
+export function tryLock(name: string): Promise<Server | undefined> {
   return new Promise((resolve, reject) => {
     // The watchdog connects to this socket, and detects that flotillad has exited when the connection closes.
     const server = createServer((socket) => socket.on("error", () => {}).unref());
-    server.once("error", (error: NodeJS.ErrnoException) => (error.code === "EADDRINUSE" ? resolve(false) : reject(error)));
-    server.listen({ path: `\0${name}` }, () => resolve(true));
+    server.once("error", (error: NodeJS.ErrnoException) => (error.code === "EADDRINUSE" ? resolve(undefined) : reject(error)));
+    server.listen({ path: `\0${name}` }, () => resolve(server));
     server.unref();
   });
 }

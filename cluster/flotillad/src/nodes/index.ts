@@ -3,6 +3,7 @@ export { clusterLabels, type NodeContext, nodeContainerLabels, viewOf } from "./
 export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
 export { containerdPaths, ensureMirrorToken, findBinary, mirrorOf, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
 export { currentContainerId } from "./current-container.ts";
+export { limitDisksToHost } from "./disk-space.ts";
 export { chooseNodeStorage, freeSpace_bytes, powerFailureLimit } from "./disk-support.ts";
 export { drain, removeNode } from "./drain.ts";
 export type { Driver } from "./driver.ts";
