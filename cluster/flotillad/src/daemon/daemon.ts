@@ -272,7 +272,8 @@ export class Daemon {
       const cluster = this.cluster();
       if (!this.running() || cluster.state.restoring) throw new UsageError("the cluster is not running; start it with: flotilla start");
       // Some faults change a node's files, and nothing would heal them after a restore.
-      if ((await this.faults.leases.list()).length > 0) throw new UsageError("faults are active; heal them with: flotilla chaos heal");
+      if ((await this.faults.leases.list()).length > 0)
+        throw new UsageError("faults are active; heal them with: flotilla chaos stop --all");
       await saveSnapshot(this.snapshots, cluster, request, steps, signal);
     });
   }
