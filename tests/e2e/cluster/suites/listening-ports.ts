@@ -18,6 +18,7 @@ interface Listener {
 
 /** How far a port on the host may be from its default, because other clusters have the ones between. */
 const MAX_PORT_SHIFT = 9;
+const DEFAULT_REGISTRY_PORT = 5001;
 
 /** Compares the cluster's TCP and UDP listeners with the table in SECURITY.md. Needs root. */
 export function listeningPortsSuite(cluster: TestCluster): void {
@@ -37,8 +38,9 @@ export function listeningPortsSuite(cluster: TestCluster): void {
         spec?.healthCheckNodePort,
         ...(spec?.ports ?? []).flatMap(({ port, nodePort }) => [port, nodePort]),
       ]);
-      const { forwards } = JSON.parse(readFileSync(join(cluster.stateDir, cluster.name, "cluster.json"), "utf8"));
+      const { forwards, spec } = JSON.parse(readFileSync(join(cluster.stateDir, cluster.name, "cluster.json"), "utf8"));
       for (const { port } of forwards) servicePorts.push(port);
+      for (const listener of listeners) if (listener.isOnHost && listener.port === spec.registryPort) listener.port = DEFAULT_REGISTRY_PORT;
 
       assert.deepEqual(
         listeners.filter((listener) => !rows.some((row) => describes(row, listener, servicePorts))),
