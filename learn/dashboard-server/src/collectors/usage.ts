@@ -2,7 +2,8 @@ import { NodeMetricsResource, quantityMilliValue, quantityValue } from "@flotill
 import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
-const TIMEOUT_MS = 3000;
+/** The API server waits up to 5 s for a kubelet that it hasn't scraped lately. With less, one slow node would hide the usage of all. */
+const TIMEOUT_MS = 10_000;
 
 /** Collects CPU and memory usage per node, as `kubectl top nodes` shows it. */
 export function usage({ nodes }: Sources): Collector<AnyCluster> {
