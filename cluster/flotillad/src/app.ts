@@ -5,7 +5,7 @@ import type { Proxies } from "@flotilla/oci";
 import type { BaseDeps, Component } from "@flotilla/process";
 import type { ClusterConfig } from "@flotilla/rpc/control";
 import { createDocker, UserScope } from "@flotilla/supervisor";
-import { parseUpRequest, readState } from "./config/index.ts";
+import { parseUpRequest, readState, writeState } from "./config/index.ts";
 import { followContainers } from "./containers/index.ts";
 import { serveCluster } from "./control/index.ts";
 import { acquireSingletonLock, checkCluster, createWatchdog, planCluster, removeCluster, singletonLockName } from "./daemon/index.ts";
@@ -31,6 +31,8 @@ export interface FlotilladConfig {
   dashboardToken: string;
   /** Whether the nodes are the containers of a Compose project, rather than namespaces. */
   hasContainerNodes: boolean;
+  /** With such nodes: the port that Compose publishes for the API. */
+  composeApiPort?: number;
   isRoot: boolean;
   /** The command line of this process. The watchdog uses it to restart flotillad after a crash. */
   command: readonly string[];
@@ -66,7 +68,9 @@ export async function checkHost(
   if (requested.file || requested.runtime) {
     throw new SpecError(`cluster "${state.spec.name}" exists; to check --config or --runtime for a new cluster, give another --name`);
   }
-  return checkCluster(layout, state.spec, state.desired === "running", deps);
+  const isRunning = state.desired === "running";
+  const runningNodes = isRunning ? state.spec.nodes.filter(({ name }) => !state.down.includes(name)) : [];
+  return checkCluster(layout, state.spec, isRunning, deps, runningNodes);
 }
 
 export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConfig): Promise<Component> {
@@ -80,6 +84,7 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
     deps.exit();
     return { stop: async () => {} };
   }
+  if (config.hasContainerNodes && config.composeApiPort) moveApiPort(layout, config.composeApiPort);
   const { driver, uplink } = createDriver(layout, deps, config);
   const watchdog = createWatchdog(layout, install, command, deps);
   const registries = { ...config, isInContainer: bindAddress === "0.0.0.0" };
@@ -96,6 +101,12 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
       await flotillad.stop();
     },
   };
+}
+
+/** Compose recreates this container to publish another port, so neither the relay nor any client still uses the old one. */
+function moveApiPort(layout: Layout, apiPort: number): void {
+  const state = readState(layout.clusterFile);
+  if (state && state.spec.apiPort !== apiPort) writeState(layout.clusterFile, { ...state, spec: { ...state.spec, apiPort } });
 }
 
 function createDriver(layout: Layout, deps: BaseDeps, config: FlotilladConfig): { driver: Driver; uplink: Uplink | undefined } {

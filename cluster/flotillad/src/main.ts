@@ -56,6 +56,7 @@ const FLAGS = {
     default: "",
     help: "the name of the cluster whose nodes are containers next to this one (docker-compose.yml); those of any other are namespaces",
   },
+  "compose-api-port": { type: "int", default: 0, help: "the port that Compose publishes for the API of that cluster" },
 } as const satisfies FlagSpecs;
 
 /** Appends the system directories to PATH, since ip and nsenter are often in /usr/sbin. */
@@ -105,6 +106,7 @@ await runMain(
         dashboardUrl: flags["dashboard-url"],
         dashboardToken: flags["dashboard-token-file"] ? readFileSync(flags["dashboard-token-file"], "utf8").trim() : "",
         hasContainerNodes: flags["compose-cluster"] === basename(stateDir),
+        composeApiPort: flags["compose-api-port"],
         isRoot,
         command: [process.execPath, ...process.execArgv, ...process.argv.slice(1, 2), ...withEnvironment(process.argv.slice(2))],
       },

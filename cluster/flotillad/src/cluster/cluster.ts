@@ -269,6 +269,10 @@ export class Cluster {
   async openPorts(): Promise<void> {
     const port = await this.serviceProxy.open(this.deps.bindAddress, this.spec.servicesPort);
     if (port !== this.spec.servicesPort) {
+      // Compose doesn't publish the next free port.
+      if (this.deps.driver.kind === "containers" && this.spec.servicesPort) {
+        throw new UsageError(`port ${this.spec.servicesPort} is in use in this container; choose another FLOTILLA_SERVICES_PORT`);
+      }
       this.spec.servicesPort = port;
       this.save();
     }

@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Node, Nodes } from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
@@ -47,5 +47,9 @@ export class Readiness {
     });
     keep(ready.map(({ name }) => name));
     for (const { name } of ready) writeFileSync(fileOf(name), "");
+
+    // With FLOTILLA_CONTROL_PLANES=1, the containers cp2 and cp3 are idle, and `docker compose up --wait` must not wait for them.
+    const controlPlanes = readdirSync(cluster.layout.agents).flatMap((file) => /^(cp\d+)\.sock$/.exec(file)?.[1] ?? []);
+    for (const name of controlPlanes) if (!cluster.node(name)) writeFileSync(fileOf(name), "");
   }
 }

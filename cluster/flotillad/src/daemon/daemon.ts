@@ -43,6 +43,7 @@ import {
   SnapshotStore,
   saveSnapshot,
 } from "../snapshots/index.ts";
+import { checkContainers, waitForControlPlaneContainers } from "./up/container-checks.ts";
 import { forContainers } from "./up/container-request.ts";
 import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
 import { rollOut } from "./up/rollout.ts";
@@ -391,6 +392,7 @@ export class Daemon {
     cluster.state.desired = "running";
     cluster.save();
     await this.launch(cluster, steps, restore);
+    if (this.deps.driver.kind === "containers") await checkContainers(cluster);
     const disabled = await Promise.all(cluster.all().map((node) => node.startServices()));
     for (const message of disabled.flat()) steps.info(message);
     await cluster.openPorts();
@@ -435,6 +437,7 @@ export class Daemon {
     checkResources(spec, thisHost(this.layout));
     await checkFlags(spec, this.deps.install, this.layout);
     if (spec.registryPort) await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
+    if (this.deps.driver.kind === "containers") await waitForControlPlaneContainers(this.layout, spec, this.deps.clock);
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
     steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
@@ -471,7 +474,11 @@ export class Daemon {
     }
     if (refused.length > 0) {
       const { name } = cluster.spec;
-      throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. Remove it first with: flotilla down --name ${name}`);
+      const remedy =
+        this.deps.driver.kind === "containers"
+          ? "Undo the change, or delete this Compose project with its volume first"
+          : `Remove it first with: flotilla down --name ${name}`;
+      throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. ${remedy}`);
     }
     validateSpec(spec);
     checkResources(spec, thisHost(this.layout));

@@ -1,5 +1,6 @@
 import type { HostFacts } from "./facts.ts";
 import { cgroups, namespaces, networkModules, nftables, selinux, subordinateIds, tools, tun, userModeNetwork } from "./kernel-checks.ts";
+import { nodeNetwork } from "./node-network.ts";
 import type { Finding, Verdict } from "./report.ts";
 import { disk, memory, ports, subnets } from "./resource-checks.ts";
 import { containerd, crun, docker } from "./runtime-checks.ts";
@@ -19,6 +20,7 @@ const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
   docker,
   containerd,
   subnets,
+  "node-network": nodeNetwork,
   ports,
   memory,
   disk,

@@ -26,9 +26,16 @@ export interface HostFacts {
   docker: DockerFacts | undefined;
   /** The IPv4 CIDRs that the host has routes to, apart from this cluster's own routes. */
   routes: readonly string[];
+  /** Empty unless the nodes are running containers. */
+  nodeProbes: readonly NodeProbe[];
   ports: readonly PortFacts[];
   availableMemory_bytes: number;
   disk: { path: string; free_bytes: number };
+}
+
+export interface NodeProbe {
+  address: string;
+  isReachable: boolean;
 }
 
 /** The sysctls that restrict user namespaces. */

@@ -14,6 +14,7 @@ import { overlapsAny, routedRanges, tunError } from "../egress/index.ts";
 import { findBinary } from "../nodes/index.ts";
 import { KNOWN_BINARIES } from "./binaries.ts";
 import { type CgroupFacts, type HostFacts, type KernelModule, type NamespaceFacts, type PortFacts, SYSCTLS } from "./facts.ts";
+import { probeNodes } from "./node-network.ts";
 
 interface InspectOptions extends Pick<HostFacts, "isRunning" | "isRoot" | "docker"> {
   layout: Layout;
@@ -22,9 +23,12 @@ interface InspectOptions extends Pick<HostFacts, "isRunning" | "isRoot" | "docke
   path: string;
   /** The address on which the API listens. */
   bindAddress: string;
+  /** The nodes that should respond at their addresses. */
+  runningNodes?: ClusterSpec["nodes"];
 }
 
-export async function inspectHost({ layout, spec, path, bindAddress, isRunning, isRoot, docker }: InspectOptions): Promise<HostFacts> {
+export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
+  const { layout, spec, path, bindAddress, isRunning, isRoot, docker, runningNodes = [] } = options;
   const [namespaces, routes, ports] = await Promise.all([
     probeNamespaces(isRoot, path),
     routedRanges(LINK_PREFIX + layout.id),
@@ -46,6 +50,7 @@ export async function inspectHost({ layout, spec, path, bindAddress, isRunning, 
     delegation: layout.scope ? inspectDelegation(layout.scope) : undefined,
     docker,
     routes: routes.filter((route) => !overlapsAny(route, ownRanges(spec.network))),
+    nodeProbes: ownRanges(spec.network).length > 0 ? await probeNodes(runningNodes) : [],
     ports,
     availableMemory_bytes: Math.min(freemem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
     disk: inspectDisk(layout.state),

@@ -9,9 +9,11 @@ import type { Cluster } from "../../cluster/index.ts";
  */
 export function forContainers(request: ChangeRequest, cluster: Pick<Cluster, "spec" | "node"> | undefined): ChangeRequest {
   const { workers, file, cloud, nodeResources = {} } = request;
-  if (cloud) throw new SpecError("--cloud: the cloud can't create containers. Create another cluster for it, with --name");
+  if (cloud) throw new SpecError("--cloud: the cloud can't create containers. Use `docker run` instead (see docs/guides/docker.md)");
   if (request.hollowNodes || file?.hollowPools?.some(({ count }) => count > 0)) {
-    throw new SpecError("a cluster whose nodes are containers can't have hollow nodes. Create another cluster for them, with --name");
+    throw new SpecError(
+      "a cluster whose nodes are containers can't have hollow nodes. Use `docker run` instead (see docs/guides/docker.md)",
+    );
   }
   if (Object.keys(nodeResources).length > 0 || file?.nodes?.some(({ resources }) => resources)) {
     throw new SpecError("these nodes are containers; size them with mem_limit and cpus in docker-compose.yml");

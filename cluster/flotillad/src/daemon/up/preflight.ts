@@ -52,9 +52,15 @@ export async function planCluster(
 }
 
 /** Checks the host for an existing cluster. */
-export async function checkCluster(layout: Layout, spec: ClusterSpec, isRunning: boolean, deps: PreflightDeps): Promise<Finding[]> {
+export async function checkCluster(
+  layout: Layout,
+  spec: ClusterSpec,
+  isRunning: boolean,
+  deps: PreflightDeps,
+  runningNodes: ClusterSpec["nodes"] = [],
+): Promise<Finding[]> {
   const docker = await dockerFor(layout, spec.runtime, spec.dockerEndpoint, deps);
-  return diagnose(await inspectHost({ ...deps, path: deps.install.path, layout, spec, isRunning, docker }));
+  return diagnose(await inspectHost({ ...deps, path: deps.install.path, layout, spec, isRunning, docker, runningNodes }));
 }
 
 async function dockerFor(layout: Layout, runtime: string, endpoint: string, deps: PreflightDeps): Promise<DockerFacts | undefined> {

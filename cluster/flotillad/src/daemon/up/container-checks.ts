@@ -1,0 +1,47 @@
+/** Ends the start of a Compose cluster early if it can't succeed. */
+import { type Clock, sleep } from "@flotilla/base";
+import { type ClusterSpec, controlPlanesOf, type Layout } from "@flotilla/cluster-spec";
+import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
+import type { Cluster } from "../../cluster/index.ts";
+import { formatFinding, nodeNetwork, probeNodes } from "../../doctor/index.ts";
+
+const CONTAINER_TIMEOUT_MS = 35_000;
+const POLL_INTERVAL_MS = 100;
+
+/**
+ * Waits until each control plane node of a new cluster has a container, because their number can't be changed later.
+ * @throws Error that names those without one
+ */
+export async function waitForControlPlaneContainers(layout: Layout, spec: ClusterSpec, clock: Clock): Promise<void> {
+  const deadlineMs = clock.monotonic() + CONTAINER_TIMEOUT_MS;
+  const names = controlPlanesOf(spec).map(({ name }) => name);
+
+  for (;;) {
+    const isPresent = await Promise.all(names.map((name) => acceptsConnections(layout.agentSocket(name))));
+    const missing = names.filter((_, index) => !isPresent[index]);
+    if (missing.length === 0) return;
+
+    if (clock.monotonic() >= deadlineMs) {
+      throw new Error(
+        `FLOTILLA_CONTROL_PLANES is ${names.length}, but no container runs for ${missing.join(", ")}. Each control plane node needs a running service of its name in docker-compose.yml`,
+      );
+    }
+    await sleep(clock, POLL_INTERVAL_MS);
+  }
+}
+
+/** @throws Error if too few containers run for a quorum, or with the finding of `flotilla doctor` if no running node can be reached */
+export async function checkContainers(cluster: Cluster): Promise<void> {
+  const controlPlanes = controlPlanesOf(cluster.spec).map(({ name }) => name);
+  const missing = controlPlanes.filter((name) => cluster.node(name)?.container === "absent");
+  if (missing.length * 2 >= controlPlanes.length) {
+    throw new Error(`etcd has no quorum, because no container runs for ${missing.join(", ")}. Start those services too`);
+  }
+
+  const running = cluster.all().filter(({ state }) => state === "running");
+  const verdict = nodeNetwork({ nodeProbes: await probeNodes(running.map(({ context }) => context.node)) });
+
+  if (verdict.status === "error") {
+    throw new Error(`this host can't run the cluster:\n ✗ ${formatFinding({ name: "node-network", ...verdict })}`);
+  }
+}
