@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { containerCommands } from "./container-hints.ts";
+import { containerCommands, formatFileHint } from "./container-hints.ts";
 
 test("outside of the container, hints use docker to open a shell and copy files", () => {
   assert.deepEqual(containerCommands({ command: "docker compose exec flotilla flotilla", removal: "docker compose down -v" }, "/a/b"), {
@@ -26,4 +26,16 @@ test("outside of a pod, hints use kubectl", () => {
 test("there are no hints inside the container, or without one", () => {
   assert.equal(containerCommands({ command: "flotilla", removal: "docker compose down -v" }, "/a"), undefined);
   assert.equal(containerCommands({ command: "npx flotilla" }, "/a"), undefined);
+});
+
+test("a file in the workspace has a path on the host, and any other must be copied", () => {
+  const hostEnv = {
+    command: "docker compose -p b exec flotilla flotilla",
+    removal: "docker compose -p b down -v",
+    hostWorkspace: "../shop/",
+  };
+
+  assert.equal(formatFileHint(hostEnv, "/workspace/reports"), "On the host, /workspace/reports is ../shop/reports\n");
+  assert.match(formatFileHint(hostEnv, "/workspace2"), /docker compose -p b cp flotilla:\/workspace2 \.$/m);
+  assert.equal(formatFileHint({ command: "./flotilla" }, "/workspace/reports"), "");
 });

@@ -16,3 +16,19 @@ export function containerCommands({ command, removal }: Pick<HostEnvironment, "c
   if (!removal || !DOCKER_EXEC.test(command)) return undefined;
   return { shell, copy: command.replace(DOCKER_EXEC, `cp $1:${path} .`) };
 }
+
+/** Where docker-compose.yml mounts the directory that it shares with the host. */
+export const WORKSPACE = "/workspace";
+
+/**
+ * Returns a line that tells how to get at a file from outside of the cluster's container, or "" if no hint is needed.
+ * @param path an absolute path in the container
+ */
+export function formatFileHint(hostEnv: Pick<HostEnvironment, "command" | "removal" | "hostWorkspace">, path: string): string {
+  if (hostEnv.hostWorkspace && `${path}/`.startsWith(`${WORKSPACE}/`)) {
+    return `On the host, ${path} is ${hostEnv.hostWorkspace.replace(/\/$/, "")}${path.slice(WORKSPACE.length)}\n`;
+  }
+
+  const commands = containerCommands(hostEnv, path);
+  return commands ? `${path} is in the container. Copy it with: ${commands.copy}\n` : "";
+}

@@ -69,14 +69,15 @@ test("the files of an experiment's workloads are copied with it", async (t) => {
   ]);
 });
 
-test("a command that writes a file prints how to copy it out of the container", async () => {
+test("a command that writes a file prints how to copy it out of a container without a workspace", async () => {
   for (const argv of [
     ["timeline", "--save", "a.html"],
     ["lab", "results"],
   ]) {
-    const { code, stderr, ran } = await flotilla(COMPOSE, ...argv);
+    const { code, stderr, ran } = await flotilla("single running \n", ...argv);
     assert.deepEqual([code, ran], [2, []]);
-    assert.match(stderr, /docker cp house-flotilla-1:/);
+    assert.match(stderr, /docker cp single:/);
+    assert.deepEqual((await flotilla(COMPOSE, ...argv)).ran, [`exec -i house-flotilla-1 flotilla ${argv.join(" ")}`]);
   }
   assert.equal((await flotilla(COMPOSE, "timeline")).ran.length, 1);
 });

@@ -82,7 +82,10 @@ export async function runInDocker(argv: readonly string[], deps: DockerDeps): Pr
     if (code === 0) await deps.openBrowser(output.trim());
     return code;
   }
-  if (WRITES_FILES.test(`${argv.join(" ")} `)) {
+  const writesFiles = WRITES_FILES.test(`${argv.join(" ")} `);
+  if (writesFiles && container.isCompose) {
+    deps.printErr("The cluster is in Docker, so paths are relative to its workspace directory.\n");
+  } else if (writesFiles) {
     const command = `docker exec -it ${name} flotilla ${argv.join(" ")}`;
     deps.printErr(`This command writes a file, which would stay in the container. Run it there, then copy the file:\n  ${command}\n`);
     deps.printErr(`  docker cp ${name}:/opt/flotilla/FILE .\n`);

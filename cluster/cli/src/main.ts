@@ -52,6 +52,7 @@ const onHost = () =>
         locale: env.LC_ALL || env.LC_MESSAGES || env.LANG || undefined,
         command: env.FLOTILLA_COMMAND || "flotilla",
         removal: env.FLOTILLA_REMOVAL || undefined,
+        hostWorkspace: env.FLOTILLA_HOST_WORKSPACE || undefined,
       },
       clock: systemClock,
       print: (text) => void process.stdout.write(text),

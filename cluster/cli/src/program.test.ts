@@ -12,7 +12,10 @@ after(() => rmSync(home, { recursive: true }));
 
 const cli = (...argv: string[]) => cliIn({}, ...argv);
 
-async function cliIn(overrides: { removal?: string; dist?: string }, ...argv: string[]): Promise<{ code: number; text: string }> {
+async function cliIn(
+  overrides: { removal?: string; dist?: string; daemonFlags?: Record<string, string> },
+  ...argv: string[]
+): Promise<{ code: number; text: string }> {
   let text = "";
   const write = (part: string) => void (text += part);
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
@@ -159,4 +162,11 @@ test("flotilla --help: every command has a group and an example", async () => {
   assert.doesNotMatch(text, /^Commands:/m);
   const commands = (await cli("__complete")).text.split("\n").filter((word) => /^[a-z]/.test(word) && word !== "help");
   for (const name of commands) assert.ok(text.includes(`$ ./flotilla ${name} `), name);
+});
+
+test("under Compose, a second cluster is a second project", async () => {
+  const { code, text } = await cliIn({ daemonFlags: { FLOTILLAD_COMPOSE_CLUSTER: "flotilla" } }, "up", "--name", "drills");
+
+  assert.equal(code, 2);
+  assert.match(text, /docker compose -p drills /);
 });

@@ -30,6 +30,8 @@ export interface HostEnvironment {
   command: string;
   /** If the cluster is in a container: the command outside of it that removes both. */
   removal?: string;
+  /** Under Docker Compose: the host's path of the directory that is /workspace here. */
+  hostWorkspace?: string;
 }
 
 export interface Settings {

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Deployments } from "@flotilla/api";
-import { parseDuration, table } from "@flotilla/base";
+import { parseDuration, table, unlessErrorCode } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import { createLogger, systemRandom } from "@flotilla/process";
 import { readProcessRecords } from "@flotilla/process/process-records.ts";
@@ -10,7 +10,7 @@ import { type ActiveFault, ControlService } from "@flotilla/rpc/control";
 import { type Command, InvalidArgumentError } from "commander";
 import { experimentFile } from "../chaos/experiment-file.ts";
 import { chaosObjects, waitForKinds } from "../chaos/objects.ts";
-import { containerCommands } from "../container-hints.ts";
+import { formatFileHint } from "../container-hints.ts";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { DEFAULT_NAME } from "../select-cluster.ts";
@@ -19,7 +19,13 @@ import { common, count, parseInteger } from "./common.ts";
 import { faultCommands } from "./faults.ts";
 
 /** All clusters share one report directory, so that their reports can be compared. */
-const reportsOf = ({ stateDir }: Settings, dir?: string): string => resolve(dir ?? join(stateDir, "../.reports"));
+function reportsOf({ stateDir }: Settings, dir?: string): string {
+  if (dir !== undefined) return resolve(dir);
+
+  // Under Docker Compose it is a link into the workspace, whose target may not exist yet.
+  const target = unlessErrorCode(["ENOENT", "EINVAL"], () => readlinkSync(join(stateDir, "../.reports")));
+  return resolve(stateDir, "..", target ?? ".reports");
+}
 
 const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.conf");
 /** The command that runs an experiment on this cluster, without the file argument. */
@@ -62,8 +68,7 @@ async function runOnCluster(context: Context, settings: Settings, args: readonly
     ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
     ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
   ]);
-  const hints = containerCommands(context.hostEnv, reports);
-  if (hints) context.printErr(`Reports are in the container. Copy them with: ${hints.copy}\n`);
+  context.printErr(formatFileHint(context.hostEnv, reports));
   return code;
 }
 

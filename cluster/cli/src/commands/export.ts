@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Command } from "commander";
-import { containerCommands } from "../container-hints.ts";
+import { formatFileHint, WORKSPACE } from "../container-hints.ts";
 import { type Context, targetsHostCluster } from "../context.ts";
 import { runDoctor } from "../daemon.ts";
 import { UsageError } from "../errors.ts";
@@ -27,7 +27,10 @@ export function exportCommands(program: Command, context: Context): void {
       if (!hasClusterFiles(settings.stateDir)) {
         throw new Error(`there is no cluster "${settings.name}". If you can't create one, check this host with: flotilla doctor`);
       }
-      const dir = requestedDir === undefined ? mkdtempSync(join(tmpdir(), "flotilla-logs-")) : emptyDirectory(requestedDir);
+      const dir =
+        requestedDir === undefined
+          ? mkdtempSync(join(hostEnv.hostWorkspace ? WORKSPACE : tmpdir(), "flotilla-logs-"))
+          : emptyDirectory(requestedDir);
       const doctor = async () =>
         (await runDoctor({ ...settings, output: "text" }, hostEnv, configOf(context, settings.name, {}, undefined))).report;
       const { files, missing } = await exportLogs(settings.stateDir, dir, { clock, doctor, proxies: Object.values(hostEnv.proxies) });
@@ -35,8 +38,7 @@ export function exportCommands(program: Command, context: Context): void {
       for (const line of missing) context.printErr(`Not exported: ${line}\n`);
       context.printErr(`Exported ${files} files of cluster "${settings.name}" to:\n`);
       context.print(`${dir}\n`);
-      const outside = containerCommands(hostEnv, dir);
-      if (outside) context.printErr(`Copy them out of the container with: ${outside.copy}\n`);
+      context.printErr(formatFileHint(hostEnv, dir));
     });
 }
 

@@ -24,7 +24,7 @@ export function nextSteps(started: StartedCluster, command: string, removal?: st
   const flag = name === DEFAULT_NAME ? "" : ` --name ${name}`;
   const kubectl = removal ? command.replace(/flotilla$/, "kubectl") : "kubectl";
   // A TTY would change the line endings.
-  const saveKubeconfig = `  ${command.replace("compose exec", "compose exec -T").replace(" -it ", " ")} kubeconfig${flag} > kubeconfig.yaml      # for kubectl outside of the container`;
+  const saveKubeconfig = `  ${command.replace(/compose( -p \S+)? exec/, "$& -T").replace(" -it ", " ")} kubeconfig${flag} > kubeconfig.yaml      # for kubectl outside of the container`;
   const forPods = [
     `  ${kubectl} get nodes -o wide`,
     `  ${kubectl} create deployment web --image=IMAGE`,

@@ -4,7 +4,7 @@ import { rfc3339, siBytes, table } from "@flotilla/base";
 import { ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { display } from "../command-context.ts";
-import { containerCommands } from "../container-hints.ts";
+import { formatFileHint } from "../container-hints.ts";
 import { type Context, withControl } from "../context.ts";
 import { addContext } from "../context-files.ts";
 import { common, count } from "./common.ts";
@@ -74,8 +74,7 @@ export function snapshotCommands(program: Command, context: Context): void {
       withControl(context, options, async ({ control }) => {
         const path = resolve(file ?? `${name}.tar.zst`);
         await control.callWithProgress(ControlService.exportSnapshot, { name, path }, display(context));
-        const outside = containerCommands(context.hostEnv, path);
-        if (outside) context.printErr(`Copy it out of the container with: ${outside.copy}\n`);
+        context.printErr(formatFileHint(context.hostEnv, path));
       }),
     );
 }

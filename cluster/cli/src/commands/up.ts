@@ -128,6 +128,12 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
   }
   if (options.allowHostAccess && !options.from) throw new UsageError("--allow-host-access needs --from");
   const config = configOf(context, settingsOf(options, context.hostEnv).name, options, clusterFile);
+  const composeCluster = context.hostEnv.daemonFlags?.["FLOTILLAD_COMPOSE_CLUSTER"];
+  if (composeCluster && config.name !== composeCluster && !clusterExists(settingsOf(options, context.hostEnv))) {
+    throw new UsageError(
+      `a Compose project has one cluster, because it only publishes the ports of that one. For another, start a second project on the host, with other ports in ${config.name}.env (see docs/guides/docker.md): docker compose -p ${config.name} --env-file ${config.name}.env up --wait`,
+    );
+  }
   await withControl(
     context,
     options,
