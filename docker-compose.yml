@@ -1,7 +1,8 @@
-# A cluster in Docker, wherever that runs: `docker compose up --wait`. Then:
+# A cluster in Docker, wherever that runs: `docker compose up --wait`. If that fails, `docker compose logs flotilla` says why. Then:
 #
-#   docker compose exec flotilla flotilla status                                # every command of `flotilla`
-#   docker compose exec -T flotilla flotilla kubeconfig > kubeconfig.yaml       # for kubectl on the host
+#   docker compose exec flotilla flotilla status                # every command of `flotilla`
+#   docker compose exec flotilla kubectl apply -f app.yaml      # a file in ./workspace, a directory that must exist
+#   export KUBECONFIG=$PWD/workspace/kubeconfig.yaml            # for kubectl on the host
 #
 # Each node is a container, so `docker compose logs cp1`, `exec`, `kill`, `pause`, `stop` and `up --scale worker=5` do what they say.
 # See docs/guides/docker.md. To add Prometheus, Grafana and Jaeger (docs/guides/monitoring.md):
@@ -17,12 +18,13 @@ x-container: &container
   device_cgroup_rules: ["c 10:200 rwm", "c 10:229 rwm", "c 10:237 rwm", "b 7:* rwm"] # /dev/net/tun, /dev/fuse, and loop devices for volumes
   restart: unless-stopped
   stop_grace_period: 30s
-  healthcheck: { test: [CMD, /opt/flotilla/start.sh, is-ready], interval: 5s, start_period: 10m }
-  volumes: [state:/var/lib/flotilla]
 
 x-node: &node
   <<: *container
   depends_on: [flotilla]
+  healthcheck: { test: [CMD, /opt/flotilla/start.sh, is-ready], interval: 5s, start_period: "${FLOTILLA_TIMEOUT:-120}s" }
+  volumes: [state:/var/lib/flotilla]
+  environment: { KUBECONFIG: /root/.kube/config }
   labels: { io.flotilla.cluster: "no" }
 
 x-monitoring: &monitoring
@@ -45,6 +47,13 @@ services:
   # The load balancer in front of the nodes, with the dashboard and the `flotilla` command.
   flotilla:
     <<: *container
+    # The check waits for the outcome of the start. During a start_period, Docker would ignore a failure.
+    healthcheck: { test: [CMD, /opt/flotilla/start.sh, wait-until-up], interval: 5s, timeout: 1h, retries: 1 }
+    working_dir: /workspace
+    volumes:
+      - state:/var/lib/flotilla
+      # With the short syntax, Docker would create a missing directory, which would then belong to root.
+      - { type: bind, source: "${FLOTILLA_WORKSPACE:-./workspace}", target: /workspace }
     # In a clone, the first `up` builds the image from deploy/Dockerfile, with Docker Hub's images of Node and Debian. When that fails
     # because Docker Hub is unreachable, run `npm run build -- image`: it builds the image from this Linux host's binaries, and `up` then
     # uses that one. After a change of the sources, build again: `docker compose up -d --build`.
@@ -54,7 +63,16 @@ services:
     command: ["up", "--control-planes=${FLOTILLA_CONTROL_PLANES:-3}", "--failover=${FLOTILLA_FAILOVER:-default}", "--api-port=${FLOTILLA_API_PORT:-6443}", "--services-port=${FLOTILLA_SERVICES_PORT:-7080}", "--registry=${FLOTILLA_REGISTRY_PORT:-5001}", "--node-ports=${FLOTILLA_NODE_PORTS:-30000}"]
     environment:
       FLOTILLAD_COMPOSE_CLUSTER: flotilla
+      FLOTILLAD_COMPOSE_API_PORT: ${FLOTILLA_API_PORT:-6443}
       FLOTILLAD_DASHBOARD_PORT: ${FLOTILLA_DASHBOARD_PORT:-7069}
+      FLOTILLA_RUNTIME: process
+      FLOTILLA_WORKERS: ${FLOTILLA_WORKERS:-3}
+      FLOTILLA_TIMEOUT: ${FLOTILLA_TIMEOUT:-120}
+      FLOTILLA_PROJECT: ${COMPOSE_PROJECT_NAME:-}
+      FLOTILLA_HOST_WORKSPACE: ${FLOTILLA_WORKSPACE:-./workspace}
+      # An exported snapshot in the workspace, from which a new cluster is created.
+      FLOTILLA_FROM:
+      FLOTILLA_ALLOW_HOST_ACCESS:
       # The prefix of the commands that Flotilla prints, and the command that deletes the cluster.
       FLOTILLA_COMMAND: docker compose exec flotilla flotilla
       FLOTILLA_REMOVAL: docker compose down -v
@@ -116,6 +134,5 @@ services:
 
 volumes:
   state:
-    name: ${FLOTILLA_VOLUME:-flotilla-compose}
   monitoring:
   grafana:

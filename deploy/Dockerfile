@@ -14,7 +14,7 @@
 # --security-opt seccomp=unconfined --security-opt apparmor=unconfined --device-cgroup-rule "c 10:200 rwm"
 #
 # `docker compose up` builds this image where there is none yet. NODE_IMAGE and BASE_IMAGE may name copies of the same images in another
-# registry, and KUBECTL_URL a copy of Kubernetes' downloads. `npm test -- --suite image` builds it without Docker Hub.
+# registry, and KUBECTL_URL and HELM_URL copies of their downloads. `npm test -- --suite image` builds it without Docker Hub.
 ARG NODE_IMAGE=node:24-bookworm-slim
 ARG BASE_IMAGE=debian:bookworm-slim
 
@@ -40,7 +40,7 @@ RUN npm install --omit=dev --ignore-scripts --no-save && cp node_modules/node-li
  && arch=$(node -p process.arch) && mkdir /addon \
  && cp node_modules/@koromix/koffi-linux-$arch/linux_$arch/koffi.node /addon/koffi-linux-$arch.node
 
-FROM ${BASE_IMAGE} AS kubectl
+FROM ${BASE_IMAGE} AS clients
 ARG KUBECTL_URL=https://dl.k8s.io/release
 ARG KUBECTL_VERSION=v1.36.3
 ARG KUBECTL_SHA256_AMD64=ebbd080e7c2e275093b55915722043257eb24004363e20acb3c4d71919f88336
@@ -49,16 +49,25 @@ RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates
  && case "$(dpkg --print-architecture)" in amd64) sum=$KUBECTL_SHA256_AMD64 ;; arm64) sum=$KUBECTL_SHA256_ARM64 ;; esac \
  && curl -fsSLo /kubectl "$KUBECTL_URL/$KUBECTL_VERSION/bin/linux/$(dpkg --print-architecture)/kubectl" \
  && echo "$sum  /kubectl" | sha256sum -c - && chmod 755 /kubectl
+ARG HELM_URL=https://get.helm.sh
+ARG HELM_VERSION=v4.2.3
+# The checksums of the binaries, not of their archives.
+ARG HELM_SHA256_AMD64=aeb4645b9e6658948efa290e28dd23ae75a16fb73f137942f2294fd5c7fcb573
+ARG HELM_SHA256_ARM64=01bdd0c90f371968326162daaa427cdd14da2641ded094131afc44fb7a538b62
+RUN arch=$(dpkg --print-architecture) && case $arch in amd64) sum=$HELM_SHA256_AMD64 ;; arm64) sum=$HELM_SHA256_ARM64 ;; esac \
+ && curl -fsSL "$HELM_URL/helm-$HELM_VERSION-linux-$arch.tar.gz" | tar -xzO "linux-$arch/helm" >/helm \
+ && echo "$sum  /helm" | sha256sum -c - && chmod 755 /helm
 
 FROM ${BASE_IMAGE}
 # Small tools such as vi and wget come from busybox. Its directory is last on the PATH, so it shadows nothing.
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
     busybox ca-certificates catatonit crun curl docker-registry e2fsprogs iproute2 iptables iputils-ping nftables libcap2-bin libfuse3-3 procps redis-server util-linux \
+    bash-completion bindfs fuse3 git jq less nano \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
  && mkdir /opt/busybox && busybox --install -s /opt/busybox
 COPY --from=node /node /usr/local/bin/node
-COPY --from=kubectl /kubectl /usr/local/bin/kubectl
+COPY --from=clients /kubectl /helm /usr/local/bin/
 COPY --from=bundles /src/dist/*js /opt/flotilla/dist/
 COPY --from=node /addon /opt/flotilla/dist
 COPY --from=bundles /src/dist/dashboard /opt/flotilla/dist/dashboard
@@ -72,6 +81,8 @@ COPY labs /opt/flotilla/labs
 COPY drills /opt/flotilla/drills
 COPY deploy/monitoring /opt/flotilla/monitoring
 COPY deploy/start.sh /opt/flotilla/start.sh
+COPY deploy/compose.sh /opt/flotilla/compose.sh
+COPY deploy/bashrc /root/.bashrc
 COPY deploy/flotilla.sh /usr/local/bin/flotilla
 # deploy/build-image.sh takes the lines from here on for its image too.
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/busybox NODE_COMPILE_CACHE=/var/cache/flotilla FLOTILLA_HOME=/var/lib/flotilla
@@ -83,7 +94,7 @@ LABEL io.flotilla.cluster=yes
 # Layers of images can't be mounted on top of the container's own layers.
 VOLUME /var/lib/flotilla
 EXPOSE 6443 7069 7080
-# `docker compose exec flotilla flotilla chaos run examples/chaos/etcd-leader.yaml` finds the file from here.
+# `docker exec flotilla flotilla chaos run examples/chaos/etcd-leader.yaml` finds the file from here.
 WORKDIR /opt/flotilla
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/opt/flotilla/start.sh"]

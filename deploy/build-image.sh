@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds Flotilla's image (flotilla/node:dev) without any base image: the root file system is put together
-# from the host's binaries and their shared libraries. KUBECTL overrides the kubectl on the PATH.
+# from the host's binaries and their shared libraries. KUBECTL and HELM override the binaries on the PATH.
 # Where Docker can pull images, `docker compose up` builds it from deploy/Dockerfile.
 set -eu
 cd "$(dirname "$0")/.."
@@ -52,6 +52,25 @@ else echo "busybox not found: in containers of this image, most labs won't work"
 KUBECTL=${KUBECTL:-$(command -v kubectl || true)}
 if [ -x "$KUBECTL" ]; then take "$KUBECTL" /usr/bin/kubectl
 else echo "kubectl not found: in containers of this image, labs and the terminals of pods won't work" >&2; fi
+HELM=${HELM:-$(command -v helm || true)}
+if [ -x "$HELM" ]; then take "$HELM" /usr/bin/helm
+else echo "helm not found: this image won't have it" >&2; fi
+if command -v bindfs >/dev/null; then take "$(command -v bindfs)" /usr/bin/bindfs
+else echo "bindfs not found: with this image, Docker Compose only starts if the workspace belongs to root" >&2; fi
+# Tools for working in the container. git runs its HTTP transport as a separate binary.
+for program in /usr/bin/mktemp /usr/bin/jq /usr/bin/less /usr/bin/nano /usr/bin/git /usr/lib/git-core/git-remote-http; do
+  if [ -x $program ]; then take $program $program
+  else echo "$program not found: this image won't have it" >&2; fi
+done
+if [ -d "$root/usr/lib/git-core" ]; then
+  ln -s git-remote-http "$root/usr/lib/git-core/git-remote-https"
+  for name in git git-upload-pack git-receive-pack; do ln -s /usr/bin/git "$root/usr/lib/git-core/$name"; done
+fi
+for data in /usr/share/bash-completion/bash_completion /usr/share/bash-completion/completions/git /usr/share/git-core/templates \
+  /usr/lib/terminfo /usr/share/terminfo/x; do
+  if [ -e $data ]; then cp -R --parents $data "$root"; fi
+done
+cp deploy/bashrc "$root/root/.bashrc"
 # A lab makes an image with Redis.
 if redis=$(examples/dockercoins/find-redis.sh "$PWD/examples/dockercoins/dist/redis-packages"); then
   LD_LIBRARY_PATH=$(ls -d "${redis%/usr/bin/*}"/usr/lib/*-linux-gnu 2>/dev/null || true)
@@ -77,13 +96,13 @@ take "$NODE" /usr/bin/node
 if command -v strip >/dev/null; then strip "$root/usr/bin/node"; fi # its symbols take 18 MB
 takeLibraries dist/*.node
 cp -R dist/*js dist/*.node dist/dashboard "$root/opt/flotilla/dist/"
-cp -R labs drills deploy/monitoring deploy/start.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
+cp -R labs drills deploy/monitoring deploy/start.sh deploy/compose.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
 rm -rf "$root/opt/flotilla/drills/drafts"
 mkdir "$root/opt/flotilla/examples"
 cp -R examples/chaos examples/clusters examples/databases examples/hosts "$root/opt/flotilla/examples/"
 tar -C examples -c --exclude=dist dockercoins | tar -C "$root/opt/flotilla/examples" -x
 cp deploy/flotilla.sh "$root/usr/local/bin/flotilla"
-printf 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n' >"$root/etc/passwd"
+printf 'root:x:0:0:root:/root:/bin/bash\nnobody:x:65534:65534:nobody:/:/bin/false\n' >"$root/etc/passwd"
 printf 'root:x:0:\nnogroup:x:65534:\n' >"$root/etc/group"
 printf 'PRETTY_NAME="Flotilla node"\nID=flotilla\n' >"$root/etc/os-release"
 printf 'hosts: files dns\n' >"$root/etc/nsswitch.conf"

@@ -9,10 +9,10 @@ import { ROOT } from "../support/run.ts";
 interface Service {
   image: string;
   profiles?: string[];
-  volumes?: string[];
+  volumes?: (string | { target: string })[];
 }
 
-test("the docker-compose.yml of a release needs nothing but its image", () => {
+test("the docker-compose.yml of a release needs nothing but its image and a workspace", () => {
   const text = releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), "flotilla/node:0.2.0");
   const { services, volumes } = parse(text, { merge: true }) as { services: Record<string, Service>; volumes: object };
   assert.deepEqual(Object.keys(volumes), ["state", "monitoring", "grafana"]);
@@ -22,7 +22,9 @@ test("the docker-compose.yml of a release needs nothing but its image", () => {
   for (const service of Object.values(services)) {
     const mounts = service.profiles ? /^(state|monitoring|grafana):/ : /^state:/;
     assert.ok(!("build" in service) && !("pull_policy" in service), "it isn't built");
-    assert.ok((service.volumes ?? []).every((volume) => mounts.test(volume)));
+    for (const volume of service.volumes ?? []) {
+      assert.ok(typeof volume === "string" ? mounts.test(volume) : service === services["flotilla"] && volume.target === "/workspace");
+    }
   }
   assert.deepEqual(services["grafana"]!.volumes, ["grafana:/monitoring/grafana:ro"], "Grafana can't read Prometheus' token");
   assert.doesNotMatch(text, /clone|deploy\//);

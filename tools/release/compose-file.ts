@@ -2,7 +2,7 @@
 const BUILD_SETTINGS = /^ +# In a clone,.*\n(?: +#.*\n)*|^ +(?:pull_policy|build): .*\n/gm;
 
 /**
- * Returns a release's docker-compose.yml, which works standalone in an empty directory.
+ * Returns a release's docker-compose.yml, which only needs a directory `workspace` next to it.
  * @param text the repository's docker-compose.yml
  * @param image the release's image, which Docker pulls if it is missing
  */

@@ -29,6 +29,11 @@ const REQUIREMENTS: Record<string, Requirement> = {
     files: [CLUSTER_TESTS, /^services\/container-runtime\/src\/(docker\/|hostile)/],
     packages: { dockerd: "docker.io", docker: "docker.io", "docker-compose": "docker-compose" },
   },
+  // deploy/build-image.sh copies these from the host.
+  imageTools: {
+    files: [CLUSTER_TESTS],
+    packages: { bindfs: "bindfs", git: "git", jq: "jq", less: "less", nano: "nano" },
+  },
   kubectl: {
     files: [CLUSTER_TESTS, /^services\/(apiserver|etcd)\/src\/integration\//, /^learn\/lab-runner\//],
     packages: { unzip: "unzip" },

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { IS_UP, StartedFlotillaContainer } from "@flotilla/testcontainers";
-import { freePorts } from "@flotilla/testing";
+import { eventually, freePorts } from "@flotilla/testing";
 import * as clients from "@flotilla/testing/clients.ts";
 import { DockerComposeEnvironment, Wait } from "testcontainers";
 import { parse, stringify } from "yaml";
@@ -18,12 +18,15 @@ export const IMAGE = process.env["FLOTILLA_IMAGE"] ?? "flotilla/node:dev";
 export const STARTUP_TIMEOUT_MS = 600_000;
 /** For files that tests create. */
 export const dir = mkdtempSync(join(tmpdir(), "flotilla-compose-"));
+/** The directory that the container `flotilla` shares with the host. It never belongs to root. */
+export const workspace = join(dir, "workspace");
 /** `startCluster` adds the ports. */
 const env = {
   KUBECONFIG: join(dir, "kubeconfig.yaml"),
   FLOTILLA_FAILOVER: "fast",
   FLOTILLA_IMAGE: IMAGE,
-  FLOTILLA_VOLUME: PROJECT,
+  FLOTILLA_WORKSPACE: workspace,
+  FLOTILLA_TIMEOUT: String(STARTUP_TIMEOUT_MS / 1000),
   COMPOSE_PROJECT_NAME: PROJECT,
   // The timeout of Docker API requests, in seconds. The default is a minute.
   COMPOSE_HTTP_TIMEOUT: "600",
@@ -53,11 +56,14 @@ export async function startCluster(
   overrides: string[] = [],
   services?: string[],
 ): Promise<StartedFlotillaContainer> {
+  mkdirSync(workspace, { recursive: true });
+  if (process.getuid?.() === 0) chownSync(workspace, 1234, 2345);
   Object.assign(env, variables);
   const ports = await freePorts(4);
   for (const [index, name] of ["API", "DASHBOARD", "SERVICES", "REGISTRY"].entries())
     Object.assign(env, { [`FLOTILLA_${name}_PORT`]: String(ports[index]) });
-  if (!process.env["FLOTILLA_IMAGE"]) await ok("sh", ["deploy/build-image.sh"], { env: { KUBECTL: clients.kubectl() } });
+  if (!process.env["FLOTILLA_IMAGE"])
+    await ok("sh", ["deploy/build-image.sh"], { env: { KUBECTL: clients.kubectl(), HELM: clients.helm() } });
   const project = new DockerComposeEnvironment(ROOT, ["docker-compose.yml", ...overrides])
     .withProjectName(PROJECT)
     .withEnvironment(env)
@@ -69,6 +75,16 @@ export async function startCluster(
   const cluster = new StartedFlotillaContainer((await project.up(services)).getContainer(`${PROJECT}_flotilla_1`));
   writeFileSync(env.KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });
   return cluster;
+}
+
+/** Recreates the container `flotilla` with changed variables. Resolves to its health once the start has succeeded or failed. */
+export async function changeVariables(variables: Record<string, string>): Promise<string> {
+  Object.assign(env, variables);
+  await compose("up", "-d", "--no-deps", "flotilla");
+
+  const readOutcome = async () =>
+    /\w*healthy/.exec(await ok("docker", ["inspect", "--format={{.State.Health.Status}}", `${PROJECT}_flotilla_1`]))?.[0];
+  return eventually("the start has an outcome", readOutcome, STARTUP_TIMEOUT_MS);
 }
 
 /** Removes the cluster. Resolves to the containers and volumes that are left. */

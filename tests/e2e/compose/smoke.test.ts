@@ -1,14 +1,17 @@
 // Tests the cluster of docker-compose.yml: faults are injected with Docker's and Flotilla's commands, and it leaves nothing behind. `npm
 // test -- --suite compose` runs thorough.test.ts, which takes longer.
 import assert from "node:assert/strict";
+import { lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
-import { eventually } from "@flotilla/testing";
+import { eventually, freePorts } from "@flotilla/testing";
 import { ok } from "../../support/run.ts";
 import { killLeaderFromDashboard } from "../cluster/suites/dashboard-browser.ts";
 import { registrySuite } from "../cluster/suites/registry.ts";
 import {
   areReady,
+  changeVariables,
   compose,
   dashboardCluster,
   kubectl,
@@ -17,6 +20,7 @@ import {
   removeCluster,
   STARTUP_TIMEOUT_MS,
   startCluster,
+  workspace,
 } from "./cluster.ts";
 
 let cluster: StartedFlotillaContainer;
@@ -32,16 +36,19 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
   test("it has neither Docker's socket nor the host's processes, and no container is privileged", async () => {
     const ids = (await compose("ps", "-q")).trim().split("\n");
     const containers = JSON.parse(await ok("docker", ["inspect", ...ids])) as {
+      Name: string;
       HostConfig: { Privileged: boolean; PidMode: string; NetworkMode: string };
-      Mounts: { Type: string; Name: string }[];
+      Mounts: { Type: string; Name: string; Source: string }[];
     }[];
     assert.equal(containers.length, 7);
-    for (const { HostConfig, Mounts } of containers) {
+    for (const { Name: container, HostConfig, Mounts } of containers) {
       assert.equal(HostConfig.Privileged, false);
       assert.equal(HostConfig.PidMode, "");
       assert.notEqual(HostConfig.NetworkMode, "host");
-      assert.deepEqual(new Set(Mounts.map(({ Type }) => Type)), new Set(["volume"]), "nothing of the host's files is needed");
-      for (const { Name } of Mounts) assert.ok(Name.startsWith(PROJECT), "docker-compose down would leave a volume without a name");
+      const hostPaths = Mounts.filter(({ Type }) => Type !== "volume").map(({ Source }) => Source);
+      assert.deepEqual(hostPaths, container.endsWith("_flotilla_1") ? [workspace] : [], "no other file of the host is needed");
+      for (const { Name } of Mounts.filter(({ Type }) => Type === "volume"))
+        assert.ok(Name.startsWith(PROJECT), "docker-compose down would leave a volume without a name");
     }
   });
 
@@ -67,6 +74,55 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     const printed = await cluster.flotilla("chaos", "run", await relaxedExperiment(cluster, "etcd-leader"), "--runs", "1");
     assert.match(printed, /killed etcd-cp\d \(pid \d+\), the leader/);
     assert.match(printed, /PASSED/);
+    assert.match(readdirSync(join(workspace, "reports")).join(), /etcd-leader-\w+\.html/);
+  });
+
+  test("whatever the container's tools write to the workspace belongs to its owner", async () => {
+    const script = "helm create chart; git init chart; jq -n 1 >one; nano --version; ln -s /etc/passwd link; stat -c owner=%u /etc/passwd";
+    assert.match(await compose("exec", "-T", "flotilla", "sh", "-ec", script), /^owner=0$/m, "a link's target keeps its owner");
+
+    const owner = statSync(workspace);
+    const files = readdirSync(workspace, { recursive: true, encoding: "utf8" });
+    assert.ok(files.includes("chart/Chart.yaml"));
+    for (const file of files) {
+      const { uid, gid } = lstatSync(join(workspace, file));
+      assert.deepEqual([uid, gid], [owner.uid, owner.gid], file);
+    }
+    assert.equal(statSync(join(workspace, "kubeconfig.yaml")).mode & 0o777, 0o600);
+  });
+
+  test("kubectl works in a node's container", async () => {
+    assert.match(await compose("exec", "-T", "worker", "kubectl", "get", "nodes"), /^worker1 /m);
+  });
+
+  test("a variable that can't take effect fails the start, and the cluster stays available", async () => {
+    assert.equal(await changeVariables({ FLOTILLA_CONTROL_PLANES: "1" }), "unhealthy");
+    assert.match(await compose("logs", "flotilla"), /--control-planes is 3 and cannot become 1/);
+    await eventually("six nodes are Ready", () => areReady(6));
+  });
+
+  test("another API port and fewer workers take effect, and a user's kubeconfig.yaml is kept", async () => {
+    const [port] = await freePorts(1);
+    const usersFile = "contexts:\n- name: production\n";
+    writeFileSync(join(workspace, "kubeconfig.yaml"), usersFile);
+    await compose("stop", "flotilla");
+    await ok("docker", ["rm", "--force", `${PROJECT}_worker_3`]);
+
+    assert.equal(await changeVariables({ FLOTILLA_CONTROL_PLANES: "3", FLOTILLA_WORKERS: "2", FLOTILLA_API_PORT: `${port}` }), "healthy");
+
+    const nodes = await kubectl(`--kubeconfig=${workspace}/kubeconfig-compose-${PROJECT}.yaml`, "get", "nodes", "--output=name");
+    assert.deepEqual(nodes.match(/worker\d/g), ["worker1", "worker2"]);
+    assert.equal(readFileSync(join(workspace, "kubeconfig.yaml"), "utf8"), usersFile);
+  });
+
+  test("behind a firewall that drops the nodes' packets, a start fails with the reason and a remedy", async () => {
+    const rules = 'table ip firewall { chain input { type filter hook input priority 0; iifname "eth0" drop; }; }';
+    await compose("exec", "-T", "flotilla", "nft", rules);
+    try {
+      await assert.rejects(compose("exec", "-T", "flotilla", "flotilla", "start"), /node-network: no node responds.*iptables -I FORWARD/s);
+    } finally {
+      await compose("exec", "-T", "flotilla", "nft", "delete table ip firewall");
+    }
   });
 
   test("down leaves nothing behind", async () => {

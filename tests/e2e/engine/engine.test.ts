@@ -1,5 +1,5 @@
 // Follows docs/guides/docker.md as a Docker Desktop user would: `npm test -- --suite engine`. Only Docker's socket and the published ports
-// are reachable, and the directory contains only a release's docker-compose.yml.
+// are reachable, and the directory contains only a release's docker-compose.yml and the workspace.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +27,7 @@ describe("a cluster in a Docker engine that is isolated from the client", { conc
     engine.run(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { KUBECONFIG: kubeconfig, ...clients.FAST_STARTUP_ENV } });
 
   before(async () => {
-    mkdirSync(cwd);
+    mkdirSync(join(cwd, "workspace"), { recursive: true });
     writeFileSync(join(cwd, "docker-compose.yml"), releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), IMAGE));
     await engine.start(PORTS);
     // Building the image may need Internet access.

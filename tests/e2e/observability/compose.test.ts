@@ -34,7 +34,7 @@ describe("the Compose profile monitoring", { concurrency: 1, skip: PROMETHEUS ==
   const env: Record<string, string> = {
     COMPOSE_PROJECT_NAME: PROJECT,
     COMPOSE_HTTP_TIMEOUT: "600",
-    FLOTILLA_VOLUME: PROJECT,
+    FLOTILLA_TIMEOUT: "600",
     FLOTILLA_IMAGE: IMAGE,
     FLOTILLA_CONTROL_PLANES: "1",
     FLOTILLA_WORKERS: "1",
@@ -50,6 +50,7 @@ describe("the Compose profile monitoring", { concurrency: 1, skip: PROMETHEUS ==
 
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), "flotilla-monitoring-"));
+    env["FLOTILLA_WORKSPACE"] = dir;
     writeFileSync(join(dir, "stand-ins.yml"), standIns(await receiver.listen()));
     const names = ["API", "DASHBOARD", "SERVICES", "REGISTRY", "PROMETHEUS", "JAEGER"];
     for (const [index, port] of (await freePorts(names.length)).entries()) env[`FLOTILLA_${names[index]}_PORT`] = String(port);

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually } from "@flotilla/testing";
-import { stringify } from "yaml";
 import { busyboxRootfs } from "../../support/images.ts";
 import { ok } from "../../support/run.ts";
 import { compose, dir, kubectl, removeCluster, startCluster } from "../compose/cluster.ts";
@@ -59,15 +58,10 @@ describe("snapshots under Compose", () => {
   });
 
   test("a new project is a clone of the exported file", async () => {
-    const file = join(dir, "base.tar.zst");
     await cluster.flotilla("snapshot", "export", "base");
-    await ok("docker", ["cp", `${cluster.getId()}:/opt/flotilla/base.tar.zst`, file]);
     await compose("down", "-v", "--timeout", "20");
 
-    const override = join(dir, "docker-compose.override.yml");
-    const flotilla = { environment: { FLOTILLA_FROM: "/base.tar.zst" }, volumes: [`${file}:/base.tar.zst:ro`] };
-    writeFileSync(override, stringify({ services: { flotilla } }));
-    cluster = await startCluster(VARIABLES, [override], SERVICES);
+    cluster = await startCluster({ ...VARIABLES, FLOTILLA_FROM: "base.tar.zst" }, [], SERVICES);
 
     assert.equal(await shell("cat /data/marker"), "saved\n");
     assert.match(await shell("nslookup kubernetes.default.svc.cluster.local"), /Name:/);

@@ -63,11 +63,11 @@ export function debianDisk(architecture: Architecture): Promise<string> {
 export async function imageBase(architecture: Architecture): Promise<string> {
   const dockerfile = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
   const suite = /^ARG BASE_IMAGE=debian:(\w+)/m.exec(dockerfile)?.[1];
-  const packages = /--no-install-recommends \\\n(.*)\\$/m.exec(dockerfile)?.[1];
+  const packages = /--no-install-recommends \\\n([^&]*)&&/.exec(dockerfile)?.[1];
   if (!suite || !packages) throw new Error("the base image and its packages weren't found in deploy/Dockerfile");
   const args = [
     "--variant=minbase",
-    `--include=${packages.trim()}`,
+    `--include=${packages.replaceAll(/[\\\s]+/g, " ").trim()}`,
     `--customize-hook=mkdir "$1/opt/busybox" && chroot "$1" busybox --install -s /opt/busybox`,
     suite,
     "base.tar",

@@ -109,7 +109,7 @@ export function compose(vm: () => Vm): void {
     const inContainer = "docker exec -i flotilla-flotilla-1";
     const dockerCompose = (command: string) => {
       const variables = `FLOTILLA_CONTROL_PLANES=1 FLOTILLA_WORKERS=1 FLOTILLA_WORKER_MEMORY=1g FLOTILLA_API_PORT=${vm().apiPort}`;
-      return cluster.inVm(`cd ${INSTALL_DIR}; ${variables} docker compose ${command}`);
+      return cluster.inVm(`cd ${INSTALL_DIR}; mkdir -p workspace; FLOTILLA_TIMEOUT=1800 ${variables} docker compose ${command}`);
     };
     before(async () => {
       cluster = new VmCluster(vm(), { user: "root", prefix: inContainer, flotilla: "flotilla" });

@@ -6,10 +6,10 @@ import { createReadStream, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { FlotillaContainer } from "@flotilla/testcontainers";
-import { kubectl } from "@flotilla/testing/clients.ts";
+import { helm, kubectl } from "@flotilla/testing/clients.ts";
 import { ok, ROOT } from "../../support/run.ts";
 import { debianImage, nodeImage, skipReason } from "./base-images.ts";
 
@@ -20,15 +20,17 @@ const IMAGE = `${NAME}/flotilla`;
 
 describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() }, () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
-  /** Serves the one file that the Dockerfile downloads, at its original path. */
+  /** Serves the files that the Dockerfile downloads, at their original paths. */
   const downloads = createServer((request, response) => {
     if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? "")) createReadStream(kubectl()).pipe(response);
+    else if (/^\/helm-v[\d.]+-linux-amd64\.tar\.gz$/.test(request.url ?? "")) createReadStream(join(dir, "helm.tar.gz")).pipe(response);
     else response.writeHead(404).end();
   });
 
   before(async () => {
     await debianImage(DEBIAN, dir);
     await nodeImage(NODE, DEBIAN, dir);
+    await ok("tar", ["-C", dirname(helm()), "--transform=s,^,linux-amd64/,", "-czf", join(dir, "helm.tar.gz"), "helm"]);
     await once(downloads.listen(0, "127.0.0.1"), "listening");
   });
   after(async () => {
@@ -41,7 +43,7 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
 
   test("it can be built", async (t) => {
     const { port } = downloads.address() as AddressInfo;
-    const given = { NODE_IMAGE: NODE, BASE_IMAGE: DEBIAN, KUBECTL_URL: `http://127.0.0.1:${port}` };
+    const given = { NODE_IMAGE: NODE, BASE_IMAGE: DEBIAN, KUBECTL_URL: `http://127.0.0.1:${port}`, HELM_URL: `http://127.0.0.1:${port}` };
     const args = Object.entries(given).map(([name, value]) => `--build-arg=${name}=${value}`);
     // Each stage is tagged, so that no dangling images are left.
     const stages = [...readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8").matchAll(/^FROM .* AS (\w+)$/gm)].map(([, stage]) => stage!);
@@ -57,6 +59,11 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
     const inImage = (command: string, ...args: string[]) => ok("docker", ["run", "--rm", `--entrypoint=${command}`, IMAGE, ...args]);
     assert.equal((await inImage("node", "--version")).trim(), process.version);
     assert.match(await inImage("cat", "LICENSE", "THIRD_PARTY_NOTICES.txt"), /Apache License.*Node\.js is licensed.*^preact /ms);
+  });
+
+  test("it has the tools for working in the container", async () => {
+    const script = "helm version && jq --version && git --version && nano --version && bindfs --version && complete -p kubectl";
+    await ok("docker", ["run", "--rm", IMAGE, "bash", "-ic", script]);
   });
 
   test("it runs a cluster, in which labs find the tools that they need", async () => {
