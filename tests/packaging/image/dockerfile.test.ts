@@ -15,7 +15,7 @@ import { debianImage, nodeImage, skipReason } from "./base-images.ts";
 
 const NAME = "flotilla-image-test";
 const DEBIAN = `${NAME}/debian`;
-const NODE = `${NAME}/node`;
+const NODE = `${NAME}/node-base`;
 const IMAGE = `${NAME}/flotilla`;
 
 describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() }, () => {
