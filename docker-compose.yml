@@ -53,8 +53,8 @@ services:
     working_dir: /workspace
     volumes:
       - state:/var/lib/flotilla
-      # With the short syntax, Docker would create a missing directory, which would then belong to root.
-      - { type: bind, source: "${FLOTILLA_WORKSPACE:-./workspace}", target: /workspace }
+      # Without `propagation`, a missing directory would be created and belong to root. Compose 1 has no `create_host_path`.
+      - { type: bind, source: "${FLOTILLA_WORKSPACE:-./workspace}", target: /workspace, bind: { propagation: rprivate } }
     # In a clone, the first `up` builds the image from deploy/Dockerfile, with Docker Hub's images of Node and Debian. When that fails
     # because Docker Hub is unreachable, run `npm run build -- image`: it builds the image from this Linux host's binaries, and `up` then
     # uses that one. After a change of the sources, build again: `docker compose up -d --build`.
