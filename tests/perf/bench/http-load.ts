@@ -151,7 +151,9 @@ async function runExperiment(cluster: TestCluster, fault: object) {
   const file = join(directory, "experiment.yaml");
   writeFileSync(file, JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "load" }, spec }));
 
-  const { stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--report", directory], { timeout_ms: 300_000 });
+  const { stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--allow-host-commands", "--report", directory], {
+    timeout_ms: 300_000,
+  });
   console.error(stdout + stderr);
 
   const report = readdirSync(directory).find((name) => name.endsWith(".json"));

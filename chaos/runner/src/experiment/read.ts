@@ -3,12 +3,11 @@ import { ConfigFileError, editorSchema, readConfigFile } from "@flotilla/api/cus
 import { validateWorkflow } from "../flow/validate.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { roleReferences } from "../kinds/roles.ts";
-import { LATENCY_METRICS } from "../measure/metrics.ts";
 import { validateExplore } from "./explore-schema.ts";
 import { requireOne } from "./require-one.ts";
 import { validateRoles } from "./roles.ts";
 import { EXPERIMENT_SCHEMA } from "./schema.ts";
-import type { Experiment, ExperimentWithoutFaults, Load, Probe } from "./types.ts";
+import { type Experiment, type ExperimentWithoutFaults, LATENCY_METRICS, type Load, type Probe } from "./types.ts";
 import { validateWorkloads } from "./validate-workloads.ts";
 
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;

@@ -109,6 +109,14 @@ export interface Limits {
   evictionRate?: { min: number; max: number };
 }
 
+/** The limits for latency, and the percentile that each applies to. */
+export const LATENCY_METRICS = new Map([
+  ["latencyP50", "p50"],
+  ["latencyP90", "p90"],
+  ["latencyP95", "p95"],
+  ["latencyP99", "p99"],
+] as const);
+
 export interface Expectations extends Limits {
   /** The history of the etcd clients must be linearizable. */
   linearizable?: true;

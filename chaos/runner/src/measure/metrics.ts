@@ -1,3 +1,4 @@
+import { LATENCY_METRICS } from "../experiment/types.ts";
 import { omitOrdinaryFailures } from "./baseline.ts";
 import { summarizeRequests } from "./latency.ts";
 import { countedSamples, describeRequests, firstGood, longestGap, recovery, type Series, type Window } from "./samples.ts";
@@ -84,13 +85,6 @@ export const METRICS: Record<MetricName, string> = {
   notReadyNodes: "other nodes NotReady",
   evictionRate: "node eviction rate",
 };
-
-export const LATENCY_METRICS = new Map([
-  ["latencyP50", "p50"],
-  ["latencyP90", "p90"],
-  ["latencyP95", "p95"],
-  ["latencyP99", "p99"],
-] as const);
 
 export const isDuration = (name: MetricName): boolean => !["failedRequests", "errorRate", "notReadyNodes", "evictionRate"].includes(name);
 
