@@ -16,7 +16,9 @@ export function createFrontend(socketPath: string): Server {
       return sendError(response, 403, "DENIED", "this registry only serves the name localhost, and no websites");
     }
 
-    const { method, url: path, headers } = incoming;
+    const { method, url: path } = incoming;
+    // If the registry closed the socket with its response, the write that ends the request could fail with EPIPE before that is read.
+    const headers = { ...incoming.headers, connection: "keep-alive" };
     const upstream = request({ socketPath, method, path, headers, agent: false }, (reply) => {
       response.writeHead(reply.statusCode ?? 502, reply.headers);
       pipeline(reply, response, () => {}); // an error closes both connections
