@@ -128,7 +128,11 @@ users: [{name: a, user: {}}]`,
     let printed = "";
     const deps = { clock: new FakeClock(), random: seededRandom(1), log: silentLogger, print: (text: string) => (printed += text) };
     const code = await new Promise(
-      (exit) => void create({ ...deps, exit }, { ...config, ...search, files: [file], allowHostCommands: false }),
+      (exit) =>
+        void create(
+          { ...deps, exit },
+          { ...config, ...search, files: [file], allowHostCommands: false, undo: { discard: false, program: "flotilla" } },
+        ),
     );
     assert.match(printed, /runs on the host: \["evil\\r\\u001b\[2K\\u009b\\u202e"\]\nABORTED: .*--allow-host-commands\n$/);
     assert.equal(code, 3);
