@@ -72,7 +72,8 @@ function suite(uid: number | undefined): void {
     });
     group("source-address", sourceAddressSuite);
     group("network", networkSuite);
-    group("registry", registrySuite);
+    // A pull must leave more space free than the root cluster's small disk has. The Compose smoke test pulls as root.
+    if (uid !== undefined) group("registry", registrySuite);
     group("faults", faultsSuite);
     group("storage", storageSuite, ...(uid === undefined ? [dualStackSuite, ingressSuite] : []));
   });
