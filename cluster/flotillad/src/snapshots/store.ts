@@ -114,6 +114,7 @@ export class SnapshotStore {
     const file = join(this.requireDirectory(name), SUMMARY);
     try {
       const { checksum, ...snapshot } = JSON.parse(readFileSync(file, "utf8"));
+      if (checksum === undefined) throw new Error("no checksum; if an earlier version of Flotilla saved it, that version can restore it");
       if (checksum !== checksumSummary(snapshot)) throw new Error("wrong checksum");
       // The directory may be a copy of another snapshot's.
       return { ...snapshot, name };
