@@ -33,18 +33,19 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
   });
 }
 
-/** Creates a server that tunnels each connection into the cluster network, to the first of `targets()` that accepts it. */
-export function forwardServer(forwardSocket: string, targets: () => readonly string[] | Promise<readonly string[]>): Server {
-  return createServer({ allowHalfOpen: true, pauseOnConnect: true }, (client) => {
+/**
+ * Creates a server that tunnels each connection into the cluster network. If there is no target or it doesn't accept, the client's
+ * connection is closed. Trying another target would hide a failure that a client in production sees.
+ * @param pickTarget returns host:port
+ */
+export function forwardServer(forwardSocket: string, pickTarget: () => string | undefined | Promise<string | undefined>): Server {
+  return createServer({ allowHalfOpen: true, pauseOnConnect: true }, async (client) => {
     client.on("error", () => client.destroy());
-    void (async () => {
-      for (const target of await targets()) {
-        // On any error, try the next target. If none is left, the client's connection is closed.
-        const inside = await connectInside(forwardSocket, target).catch(() => undefined);
-        if (inside) return joinSockets(client, inside);
-      }
-      client.destroy();
-    })();
+
+    const target = await pickTarget();
+    const inside = target && (await connectInside(forwardSocket, target).catch(() => undefined));
+    if (inside) joinSockets(client, inside);
+    else client.destroy();
   });
 }
 

@@ -38,10 +38,7 @@ export async function reachableUrl(text: string, deps: RequestDeps, signal?: Abo
   return service ? resolveServicePort(service, url, deps) : { url };
 }
 
-/**
- * Resolves a Service port to a socket that forwards to its cluster IP, or to the endpoints of a headless Service. The forwarded node port
- * isn't used, because it retries a refused connection on the other nodes.
- */
+/** Resolves a Service port to a socket that forwards to its cluster IP, or to the endpoints of a headless Service. */
 async function resolveServicePort({ metadata, spec }: Service, url: URL, { serviceUrls, openTunnel }: RequestDeps): Promise<Destination> {
   const { name = "", namespace = "" } = metadata;
   const number = Number(url.port || (url.protocol === "https:" ? 443 : 80));

@@ -8,7 +8,7 @@ interface Listener {
   close(): void;
 }
 
-/** A mapping without a node leads to any node that is running. */
+/** A mapping without a node leads to the first node that is running. */
 interface Mapping {
   port: PortMapping;
   node?: NodeSpec;
@@ -67,12 +67,12 @@ export class PortMappings {
   private async listen(spec: ClusterSpec, { node, port }: Mapping): Promise<Listener> {
     const { hostPort, listenAddress, protocol, targetPort } = port;
     const toTarget = (each: NodeSpec) => joinHostPort(nodeAddress(spec, each), targetPort);
-    const listTargets = () => (node ? [node] : this.listRunningNodes()).map(toTarget);
+    const pickTarget = () => (node ? [node] : this.listRunningNodes()).map(toTarget)[0];
 
     const server =
       node && protocol === "UDP"
         ? forwardDatagrams(this.deps.clock, this.forwardSocket, listenAddress, toTarget(node)).bind(hostPort, listenAddress)
-        : forwardServer(this.forwardSocket, listTargets).listen(hostPort, listenAddress);
+        : forwardServer(this.forwardSocket, pickTarget).listen(hostPort, listenAddress);
     try {
       await once(server, "listening");
       return server;

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { EndpointSlices, Nodes, type Service, Services } from "@flotilla/api";
+import { EndpointSlices, type Service, Services } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
@@ -13,15 +13,19 @@ import { ServiceForwards } from "./service-forwards.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "flotilla-forwards-"));
 const socket = join(dir, "forward.sock");
+const DEAD_POD = "10.244.2.9";
 /** A fake relay. It responds with the address in the CONNECT request. */
 const relay = createServer((client) => {
-  client.once("data", (line) => client.end(`OK\nHTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${String(line).split(" ")[1]}`));
+  client.once("data", (line) => {
+    if (line.includes(DEAD_POD)) client.end("ERROR connection refused\n");
+    else client.end(`OK\nHTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${String(line).split(" ")[1]}`);
+  });
 });
 before(() => listenUnix(relay, socket));
 
 const clock = new FakeClock();
 const api = new FakeApiClient(clock);
-const forwards = new ServiceForwards(socket, () => api, { log: silentLogger, clock });
+const forwards = new ServiceForwards(socket, () => api, { log: silentLogger, clock, findNodeAddress: () => "172.30.0.21" });
 after(() => {
   forwards.close();
   relay.close();
@@ -35,10 +39,6 @@ const targetsOf = async (name: string) => {
 };
 
 test("every TCP port of a Service gets a port on the host", async () => {
-  api.seed(Nodes, {
-    metadata: { name: "worker1" },
-    status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }], conditions: [{ type: "Ready", status: "True" }] },
-  } as never);
   service("plain", { clusterIP: "10.96.0.7", ports: [{ port: 80 }, { name: "dns", port: 53, protocol: "UDP" }] });
   service("open", { type: "NodePort", clusterIP: "10.96.0.8", ports: [{ port: 443, nodePort: 32767 }] });
   service("headless", { clusterIP: "None", ports: [{ name: "web", port: 80, targetPort: 8080 }] });
@@ -55,6 +55,27 @@ test("every TCP port of a Service gets a port on the host", async () => {
   assert.deepEqual(await targetsOf("open"), ["172.30.0.21:32767"]);
   assert.match((await forwards.urls("d", "open"))[0]!, /^https:/);
   assert.deepEqual(await targetsOf("headless"), ["10.244.1.5:8080"]);
+});
+
+test("the endpoints of a headless Service take turns, and one that refuses is not hidden", async () => {
+  service("half-dead", { clusterIP: "None", ports: [{ name: "web", port: 80 }] });
+  api.seed(EndpointSlices, {
+    metadata: { namespace: "d", name: "half-dead-x", labels: { "kubernetes.io/service-name": "half-dead" } },
+    addressType: "IPv4",
+    ports: [{ name: "web", port: 80 }],
+    endpoints: ["10.244.1.5", DEAD_POD].map((address) => ({ addresses: [address], conditions: { ready: true } })),
+  });
+
+  for (let round = 0; round < 2; round++) {
+    assert.deepEqual(await targetsOf("half-dead"), ["10.244.1.5:80"]);
+    await assert.rejects(targetsOf("half-dead"), /fetch failed/);
+  }
+});
+
+test("a node port that only some nodes serve is not used", async () => {
+  service("local", { type: "NodePort", externalTrafficPolicy: "Local", clusterIP: "10.96.0.6", ports: [{ port: 80, nodePort: 32766 }] });
+
+  assert.deepEqual(await targetsOf("local"), ["10.96.0.6:80"]);
 });
 
 test("a port keeps its number when flotillad restarts, and follows a Service that is recreated", async () => {

@@ -1,6 +1,5 @@
 import type { AddressInfo, Server } from "node:net";
-import { isConditionTrue, isNotFound, Nodes, type Service, Services } from "@flotilla/api";
-import { REAL_NODES } from "@flotilla/api/hollow.ts";
+import { isNotFound, type Service, Services } from "@flotilla/api";
 import { type Clock, hasErrorCode, joinHostPort, type Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
@@ -11,8 +10,12 @@ export class ServiceError extends Error {
   override name = "ServiceError";
 }
 
-/** How long the node list is cached. If it contains a dead node, the connection falls back to the next one. */
-const REFRESH_MS = 1000;
+interface ServiceForwardsDeps {
+  log: Logger;
+  clock: Clock;
+  /** Returns the IP address of the first node that is running. */
+  findNodeAddress: () => string | undefined;
+}
 
 /** The target of a forwarded port: a node port, or the port of a Service that has none. */
 type Target = { nodePort: number } | { inside: ServicePort };
@@ -23,18 +26,18 @@ type Target = { nodePort: number } | { inside: ServicePort };
  */
 export class ServiceForwards {
   private readonly servers = new Map<string, { server: Server; forward: Forward }>();
-  private nodes: string[] = [];
   private readonly forwardSocket: string;
   private readonly client: () => ApiClient;
   private readonly log: Logger;
   private readonly clock: Clock;
-  private refreshed_ms = Number.NEGATIVE_INFINITY;
+  private readonly findNodeAddress: () => string | undefined;
 
-  constructor(forwardSocket: string, client: () => ApiClient, deps: { log: Logger; clock: Clock }) {
+  constructor(forwardSocket: string, client: () => ApiClient, deps: ServiceForwardsDeps) {
     this.forwardSocket = forwardSocket;
     this.client = client;
     this.log = deps.log;
     this.clock = deps.clock;
+    this.findNodeAddress = deps.findNodeAddress;
   }
 
   /** Returns a URL on the host for each TCP port of a Service. Port 443 is assumed to be https. @throws ServiceError */
@@ -46,7 +49,6 @@ export class ServiceForwards {
         throw error;
       });
     const ports = portsOf(service);
-    if (ports.some(({ target }) => "nodePort" in target)) await this.refreshNodes();
     return Promise.all(ports.map(async ({ port, target }) => `${port === 443 ? "https" : "http"}://127.0.0.1:${await this.open(target)}`));
   }
 
@@ -70,7 +72,7 @@ export class ServiceForwards {
     const key = JSON.stringify(target);
     const existing = this.servers.get(key);
     if (existing) return existing.forward.port;
-    const server = forwardServer(this.forwardSocket, this.targetsOf(target));
+    const server = forwardServer(this.forwardSocket, this.createPicker(target));
     const port = await listen(server, preferredPort).catch((error) => {
       if (!hasErrorCode(error, "EADDRINUSE", "EACCES")) throw error;
       return listen(server, 0);
@@ -79,28 +81,16 @@ export class ServiceForwards {
     return port;
   }
 
-  private targetsOf(target: Target): () => Promise<readonly string[]> {
-    if ("nodePort" in target) return async () => this.targets(target.nodePort);
-    const inside = new ServiceTargets(target.inside, this.client, this.clock);
-    return () => inside.list();
-  }
-
-  /** Returns the addresses to try for a connection, round-robin. The remaining nodes are fallbacks. */
-  private targets(nodePort: number): string[] {
-    this.nodes.push(...this.nodes.splice(0, 1));
-    if (this.clock.monotonic() - this.refreshed_ms > REFRESH_MS) {
-      this.refreshNodes().catch((error) => this.log.debug("could not list the nodes", { error }));
+  private createPicker(target: Target): () => Promise<string | undefined> {
+    if ("inside" in target) {
+      const targets = new ServiceTargets(target.inside, this.client, this.clock);
+      return () => targets.next();
     }
-    return this.nodes.map((address) => joinHostPort(address, nodePort));
-  }
 
-  private async refreshNodes(): Promise<void> {
-    this.refreshed_ms = this.clock.monotonic();
-    const { items } = await this.client().list(Nodes, { labelSelector: REAL_NODES, resourceVersion: "0" });
-    const ready = items.filter((node) => isConditionTrue(node.status?.conditions, "Ready"));
-    const addresses = ready.flatMap((node) => node.status?.addresses?.find((a) => a.type === "InternalIP")?.address ?? []);
-    const known = this.nodes.filter((address) => addresses.includes(address));
-    this.nodes = [...known, ...addresses.filter((address) => !known.includes(address))];
+    return async () => {
+      const address = this.findNodeAddress();
+      return address && joinHostPort(address, target.nodePort);
+    };
   }
 }
 
@@ -112,7 +102,12 @@ function portsOf({ metadata, spec }: Service): { port: number; target: Target }[
   }
   const ports = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
   if (ports.length === 0) throw new ServiceError(`service "${name}" has no TCP port`);
-  return ports.map(({ port, nodePort }) => ({ port, target: nodePort ? { nodePort } : { inside: { namespace, name, port } } }));
+
+  const isOnAllNodes = spec?.externalTrafficPolicy !== "Local";
+  return ports.map(({ port, nodePort }) => ({
+    port,
+    target: nodePort && isOnAllNodes ? { nodePort } : { inside: { namespace, name, port } },
+  }));
 }
 
 function listen(server: Server, port: number): Promise<number> {

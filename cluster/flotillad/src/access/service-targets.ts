@@ -22,15 +22,14 @@ export class ServiceTargets {
     this.clock = clock;
   }
 
-  /** Each call starts with the next address, as round-robin DNS does. Returns the last known addresses if the API is unavailable. */
-  async list(): Promise<readonly string[]> {
+  /** Each call returns the next address, as round-robin DNS does. Uses the last known addresses if the API is unavailable. */
+  async next(): Promise<string | undefined> {
     if (this.clock.monotonic() - this.resolved_ms >= CACHE_TTL_MS) {
       this.cached = await this.resolve().catch(() => this.cached);
       this.resolved_ms = this.clock.monotonic();
     }
 
-    const first = this.calls++ % (this.cached.length || 1);
-    return [...this.cached.slice(first), ...this.cached.slice(0, first)];
+    return this.cached[this.calls++ % this.cached.length];
   }
 
   private async resolve(): Promise<string[]> {

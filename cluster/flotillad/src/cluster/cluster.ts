@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, controlPlanesOf, describeSpec, hostAddressOf, nodesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, controlPlanesOf, describeSpec, hostAddressOf, nodeAddress, nodesOf } from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
@@ -105,11 +105,12 @@ export class Cluster {
     this.cloud = createCloud(layout, () => this.spec, deps);
     this.hollow = new HollowNodes(state, { ...deps, process: createHollowProcess(layout, deps), save: () => this.save() });
     this.etcdLeader = new EtcdLeaderFinder(deps.clock);
-    this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), deps);
-    this.tunnels = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
-    this.mappings = new PortMappings(layout.forwardSocket, deps, () =>
-      this.all().flatMap(({ state, context }) => (state === "running" ? [context.node] : [])),
-    );
+
+    const listRunningNodes = () => this.all().flatMap(({ state, context }) => (state === "running" ? [context.node] : []));
+    const findNodeAddress = () => listRunningNodes().map((node) => nodeAddress(this.spec, node))[0];
+    this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), { ...deps, findNodeAddress });
+    this.tunnels = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => address));
+    this.mappings = new PortMappings(layout.forwardSocket, deps, listRunningNodes);
     this.registry = new LocalRegistry(layout, deps);
     const { forwardSocket } = layout;
     this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });

@@ -44,7 +44,7 @@ export class EtcdLeaderFinder {
   async open(nodes: readonly NodeSpec[], dir: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
     for (const node of nodes) {
       const path = join(dir, `etcd-${node.name}.sock`);
-      const server = forwardServer(forwardSocket, () => [`${node.address}:2379`]);
+      const server = forwardServer(forwardSocket, () => `${node.address}:2379`);
       await listenUnix(server, path);
       const channel = new Channel(`unix://${path}`, { clock: this.clock, dial: hotPathDial, tls: { ...access, servername: node.name } });
       this.members.push({ node, channel, server, path });

@@ -20,7 +20,7 @@ export class ApiServerReader {
 
   constructor(layout: Layout, { name, address }: NodeSpec, { tls }: ClientConfig) {
     this.socket = join(layout.run, `api-${name}.sock`);
-    this.server = forwardServer(layout.forwardSocket, () => [`${address}:${API_PORT}`]);
+    this.server = forwardServer(layout.forwardSocket, () => `${address}:${API_PORT}`);
     this.listening = listenUnix(this.server, this.socket);
     this.listening.catch(() => {}); // `read` rejects with the error
     this.agent = new https.Agent({ keepAlive: true, maxSockets: 1, ca: tls.ca, cert: tls.cert, key: tls.key, servername: name });

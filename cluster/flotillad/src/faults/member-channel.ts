@@ -18,7 +18,7 @@ export async function openMemberChannel(
   clock: Clock,
 ): Promise<Channel> {
   const path = join(layout.run, `${port}-${node.name}.sock`);
-  const server = forwardServer(layout.forwardSocket, () => [`${node.address}:${PORTS[port]}`]);
+  const server = forwardServer(layout.forwardSocket, () => `${node.address}:${PORTS[port]}`);
   await listenUnix(server, path);
   return new Channel(`unix://${path}`, { clock, dial: hotPathDial, tls: { ...access, servername: node.name } });
 }
