@@ -76,19 +76,13 @@ export class ProbeRunner {
 
   /** Repeats the attempts of a load's or workload's clients at its rate, until `stop`. */
   runClients(kind: Series["kind"], { name, perSecond, timeout }: Pick<Load, "name" | "perSecond" | "timeout">, attempts: Attempt[]): void {
-    // One client of a workload may fail for a whole partition, which would flip the state with each success of another.
-    const failing = new Set<Attempt>();
-    const record = this.add({ name, kind }, kind !== "workload");
+    const record = kind === "workload" ? this.addIntermittent({ name, kind }) : this.add({ name, kind });
     const options = { period_ms: (1000 * attempts.length) / perSecond, timeout_ms: durationToMs(timeout) };
     for (const attempt of attempts) {
       const onStart = (start_ms: number) => void this.waitingSince_ms.set(attempt, start_ms);
       const onEnd = (sample: Sample) => {
         this.waitingSince_ms.delete(attempt);
         record(sample);
-        if (kind !== "workload") return;
-        if (sample.error && failing.size === 0) this.deps.onChange(`${name}: ${sample.error}`, sample.end_ms);
-        if (sample.error) failing.add(attempt);
-        else if (failing.delete(attempt) && failing.size === 0) this.deps.onChange(`${name}: works again`, sample.end_ms);
       };
       this.loop(attempt, onEnd, { ...options, onStart });
     }
@@ -161,7 +155,7 @@ export class ProbeRunner {
 
     for (const [i, connections] of kinds.entries()) {
       const client = await createHttpClient(http, connections === "new" ? 0 : clients, requests);
-      const record = this.addHttp({ name, kind: "http", connections });
+      const record = this.addIntermittent({ name, kind: "http", connections });
       const options = {
         startMs: clock.monotonic() + (1000 * i) / perSecond,
         periodMs: (1000 * kinds.length) / perSecond,
@@ -180,8 +174,8 @@ export class ProbeRunner {
     }
   }
 
-  /** Successes and failures alternate while one pod of a Service is down, so failures that are close together are one event. */
-  private addHttp(description: Omit<Series, "samples">): (sample: Sample) => void {
+  /** Successes and failures alternate while one pod is down or transactions conflict, so failures that are close together are one event. */
+  private addIntermittent(description: Omit<Series, "samples">): (sample: Sample) => void {
     const record = this.add(description, false);
     const announce = (text: string, { end_ms }: Sample) => this.deps.onChange(`${seriesLabel(description)}: ${text}`, end_ms);
     let outage: { failed: number; last: Sample } | undefined;
