@@ -48,14 +48,18 @@ interface Scenario {
   arrange: (cluster: SimulatedCluster) => Promise<() => Truth>;
 }
 
-const shortPowerFailure = (kind: string): Scenario => ({
+const shortPowerFailure = (probe: object): Scenario => ({
   tolerances: { recovery: 600, rescheduling: 0, detection: 0, endpoints: 0 },
-  spec: { steadyState: [{ name: "ready", ready: { kind } }], faults: hitNodes("power-off", "worker1") },
+  spec: { steadyState: [{ name: "ready", ...probe }], faults: hitNodes("power-off", "worker1") },
   async arrange(cluster) {
     const metadata = { name: "web", namespace: "default" };
     const endpoints = [{ addresses: ["10.0.0.1"], targetRef: { uid: cluster.api.all(Pods)[0]?.metadata.uid } }];
     cluster.seed(EndpointSlices, { metadata, addressType: "IPv4", endpoints });
-    cluster.seed(Deployments, { metadata, spec: { selector: { matchLabels: { app: "web" } } }, status: { readyReplicas: 1 } });
+    cluster.seed(Deployments, {
+      metadata,
+      spec: { selector: { matchLabels: { app: "web" } } },
+      status: { readyReplicas: 1, availableReplicas: 1, conditions: [{ type: "Available", status: "True" }] },
+    });
     await startContainer(cluster, "first");
 
     schedule(cluster, [18_000, () => startContainer(cluster, "second")]);
@@ -64,9 +68,16 @@ const shortPowerFailure = (kind: string): Scenario => ({
 });
 
 const SCENARIOS: Record<string, Scenario> = {
-  "a node stays Ready through a power failure": shortPowerFailure("Node"),
-  "a pod stays Ready through a power failure": shortPowerFailure("Pod"),
-  "a Deployment stays available through a power failure": shortPowerFailure("Deployment"),
+  "a node stays Ready through a power failure": shortPowerFailure({ ready: { kind: "Node" } }),
+  "a pod stays Ready through a power failure": shortPowerFailure({ ready: { kind: "Pod" } }),
+  "a Deployment stays available through a power failure": shortPowerFailure({ ready: { kind: "Deployment" } }),
+  "a node's condition outlasts a power failure": shortPowerFailure({ condition: { resource: "nodes.v1", type: "Ready" } }),
+  "a pod's condition outlasts a power failure": shortPowerFailure({
+    condition: { resource: "pods.v1", namespace: "default", type: "Ready" },
+  }),
+  "a Deployment's condition outlasts a power failure": shortPowerFailure({
+    condition: { resource: "deployments.v1.apps", namespace: "default", type: "Available" },
+  }),
 
   "one of three Ready pods hangs, and another is slow": {
     tolerances: {

@@ -1,6 +1,7 @@
 import { connect } from "node:net";
 import {
   DaemonSets,
+  type Deployment,
   Deployments,
   findCondition,
   isConditionTrue,
@@ -8,9 +9,11 @@ import {
   matchesLabelSelector,
   type Node,
   Nodes,
+  type Pod,
   Pods,
   resourceType,
   StatefulSets,
+  scaledValue,
 } from "@flotilla/api";
 import { split } from "@flotilla/base";
 import type { ApiClient, Lister } from "@flotilla/client";
@@ -27,6 +30,7 @@ import { isReady, unreadyPod } from "./unready.ts";
 /** A probe doesn't list more objects than this with each attempt, because that would be much of the API server's load. */
 const LISTED_MAX = 200;
 const STALE = "has not recovered from the power failure, although its status is Ready";
+const HEALTH_CONDITIONS = new Set(["Ready", "ContainersReady", "Available"]);
 
 export interface ProbeCaches {
   /** An informer's cache, which replaces the list of all nodes in a large cluster. */
@@ -39,7 +43,7 @@ export async function probeAttempt(probe: Probe, deps: RequestDeps, caches: Prob
   if (probe.tcp) return tcpAttempt(probe.tcp);
   if (probe.command) return commandAttempt(probe.command, deps.env);
   if (probe.dns) return dnsAttempt(probe.dns, deps);
-  if (probe.condition) return conditionAttempt(probe.condition, deps.api);
+  if (probe.condition) return conditionAttempt(probe.condition, deps.api, caches);
   if (probe.prometheus) return prometheusAttempt(probe.prometheus, deps);
   return readyAttempt(probe.ready!, deps.api, caches);
 }
@@ -57,6 +61,9 @@ const tcpAttempt =
     });
 
 const WORKLOADS = { Deployment: Deployments, StatefulSet: StatefulSets, DaemonSet: DaemonSets } as const;
+
+const isSelected = ({ metadata, spec }: Pick<Deployment, "metadata" | "spec">, pod: Pod): boolean =>
+  pod.metadata.namespace === metadata.namespace && matchesLabelSelector(spec?.selector, pod.metadata.labels);
 
 /** Returns the objects with this name, or all objects if the name is undefined. @throws Error if none match */
 function select<T extends { metadata: { name?: string } }>(items: readonly T[], name: string | undefined, kind: string): T[] {
@@ -104,9 +111,7 @@ function readyAttempt(
         const [ready, desired] =
           kind === "DaemonSet" ? [numberReady ?? 0, desiredNumberScheduled ?? 0] : [status?.readyReplicas ?? 0, spec?.replicas ?? 1];
         if (ready >= desired) {
-          const dead = stale.filter(
-            (pod) => pod.metadata.namespace === metadata.namespace && matchesLabelSelector(spec?.selector, pod.metadata.labels),
-          );
+          const dead = stale.filter((pod) => isSelected({ metadata, spec }, pod));
           missing.push(...dead.map((pod) => `${pod.metadata.name} ${STALE}`));
           continue;
         }
@@ -125,15 +130,31 @@ function readyAttempt(
 
 type WithConditions = KubeObject & { status?: { conditions?: { type: string; status: string }[] } };
 
-function conditionAttempt(condition: NonNullable<Probe["condition"]>, api: ApiClient): Attempt {
+/** Returns the stale pods that make an object look healthy although it isn't. For custom resources, that is unknown. */
+function findMisleadingPods(resource: string, object: KubeObject, stale: Pod[]): Pod[] {
+  if (resource === "nodes.v1") return stale.filter((pod) => pod.spec?.nodeName === object.metadata.name);
+  if (resource === "pods.v1") return stale.filter((pod) => pod.metadata.uid === object.metadata.uid);
+  if (resource !== "deployments.v1.apps") return [];
+
+  const { spec, status } = object as Deployment;
+  const dead = stale.filter((pod) => isSelected(object as Deployment, pod));
+  const replicas = spec?.replicas ?? 1;
+  const minAvailable = replicas - scaledValue(spec?.strategy?.rollingUpdate?.maxUnavailable ?? 0, replicas, "down");
+  return (status?.availableReplicas ?? 0) - dead.length < minAvailable ? dead : [];
+}
+
+function conditionAttempt(condition: NonNullable<Probe["condition"]>, api: ApiClient, { stalePods }: ProbeCaches): Attempt {
   const { resource, namespace, name, labelSelector, type, status } = condition;
   const [plural, version, ...group] = split(resource, ".");
   const kind = resourceType<WithConditions>(group.join("."), version!, plural, plural, namespace !== undefined);
   return async (signal) => {
     const { items } = await api.list(kind, { ...fromCache(labelSelector, signal), ...(namespace ? { namespace } : {}) });
+    const stale = status === "True" && HEALTH_CONDITIONS.has(type) ? (stalePods?.list() ?? []) : [];
+
     const wrong = select(items, name, plural).flatMap((object) => {
       const found = findCondition(object.status?.conditions, type)?.status ?? "missing";
-      return found === status ? [] : [`${object.metadata.name}: ${type} is ${found}`];
+      if (found !== status) return `${object.metadata.name}: ${type} is ${found}`;
+      return findMisleadingPods(resource, object, stale).map((pod) => `${pod.metadata.name} ${STALE}`);
     });
     if (wrong.length > 0) throw new Error(nameList(wrong));
   };
