@@ -141,7 +141,10 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
       const text = readFile(file);
       return { file, text, experiment: readExperiment(text, basename(file)) };
     });
-    for (const { file, experiment } of experiments) await requireConsent(file, experiment, config, { ...deps, ...cluster, print, signal });
+    const privilegedRoles = new Map<string, string[]>();
+    for (const { file, experiment } of experiments) {
+      privilegedRoles.set(file, await requireConsent(file, experiment, config, { ...deps, ...cluster, print, signal }));
+    }
 
     const verdicts: string[] = [];
     let code = 0;
@@ -156,7 +159,7 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
       try {
         const { outcome, sources } = await runFile(
           { path: file, text, experiment },
-          { ...deps, ...cluster, install: config.install, showInDashboard, print, signal },
+          { ...deps, ...cluster, install: config.install, showInDashboard, print, signal, privilegedRoles: privilegedRoles.get(file) },
         );
         const report = writeReport(config.reports, outcome, sources, rfc3339(clock.now()));
         print(`${summary(outcome)}Report: ${report}\n`);

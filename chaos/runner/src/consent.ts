@@ -23,6 +23,7 @@ export interface ConsentConfig {
 
 /**
  * Shows what an experiment would do on the host, and asks for consent. The examples of this installation are as trusted as its code.
+ * @returns the names of the roles whose command may run in pods with access to the host
  * @throws Error without consent
  */
 export async function requireConsent(
@@ -30,18 +31,22 @@ export async function requireConsent(
   experiment: ExperimentWithoutFaults,
   { allowHostCommands, install }: ConsentConfig,
   { api, print, prompt, signal }: ConsentDeps,
-): Promise<void> {
+): Promise<string[]> {
   const access = await findHostAccess(experiment, path, async ({ namespace, labelSelector }) => {
     return (await api.list(Pods, { namespace, labelSelector, signal })).items;
   });
-  if (access.length === 0) return;
+  const isTrusted = allowHostCommands || isWithin(realpathSync(path), join(install.dist, "../examples"));
+  const privilegedRoles = experiment.spec.roles
+    .filter((_, i) => isTrusted || access.some(({ field }) => field === `spec.roles[${i}]`))
+    .map(({ name }) => name);
+  if (access.length === 0) return privilegedRoles;
 
   const lines = access.map(({ field, effect, detail }) => `  ${field} ${effect}: ${JSON.stringify(detail)}\n`);
   print(`${experiment.metadata.name}: this experiment has access to the host\n${lines.join("")}`);
-  if (allowHostCommands || isWithin(realpathSync(path), join(install.dist, "../examples"))) return;
+  if (isTrusted) return privilegedRoles;
 
   const answer = (await prompt?.("Allow this? [y/N] ", signal)) ?? "";
-  if (/^y(es)?$/i.test(answer.trim())) return;
+  if (/^y(es)?$/i.test(answer.trim())) return privilegedRoles;
   throw new Error(
     `ABORTED: nothing was run. If you trust ${JSON.stringify(path)}, run it from the command line with --allow-host-commands`,
   );

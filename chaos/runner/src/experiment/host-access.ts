@@ -86,7 +86,8 @@ function isCompanion(file: string, experiment: string): boolean {
   return stats.isFile() && isPublic && dirname(file) === realpathSync(dirname(experiment));
 }
 
-function listPrivileges(spec: PodSpec): string[] {
+/** Describes each way in which a pod can reach the host. */
+export function listPrivileges(spec: PodSpec): string[] {
   const contexts = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ securityContext }) => securityContext ?? {});
   const volumeFields = (spec.volumes ?? []).flatMap((volume) => Object.keys(volume));
 

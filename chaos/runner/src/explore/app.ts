@@ -54,7 +54,7 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
   if (!existsSync(file)) throw new Error(`${file}: no such file`);
   const outputDir = resolve(dirname(config.output));
   const source = readSource(readFileSync(file, "utf8"), basename(file), (path) => relative(outputDir, resolve(dirname(file), path)));
-  await requireConsent(file, source.experiment, config, deps);
+  const privilegedRoles = await requireConsent(file, source.experiment, config, deps);
   const { metadata, spec } = source.experiment;
   const seed = config.seed ?? spec.seed ?? randomInt(deps.random, SEEDS);
   const output = config.output || `${metadata.name}-${seed}.yaml`;
@@ -68,7 +68,13 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
 
   let failed: FileOutcome | undefined;
   const printEvents = config.isVerbose ? (text: string) => print(`          ${text}`) : () => {};
-  const runDeps = { ...deps, install: config.install, showInDashboard: lastView(config.running, deps.log), print: printEvents };
+  const runDeps = {
+    ...deps,
+    install: config.install,
+    showInDashboard: lastView(config.running, deps.log),
+    print: printEvents,
+    privilegedRoles,
+  };
   const unregister = publishProcessRecord(config.running, { experiment: metadata.name, since: rfc3339(clock.now()) });
   const verdict = await search(
     { source, catalog, snapshot, seed, duration_ms: config.duration_ms, repeats: config.runs ?? DEFAULT_REPEATS },

@@ -3,6 +3,7 @@ import { type EndpointSlice, ignoreNotFound, type Lease, Leases, type Pod, parse
 import { type Clock, errorMessage } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ExecInPodReply, ExecInPodRequest } from "@flotilla/rpc/control";
+import { listPrivileges } from "../experiment/host-access.ts";
 import type { Role } from "../experiment/roles.ts";
 import { locatePod } from "../kinds/components.ts";
 import { durationToMs } from "../kinds/duration.ts";
@@ -15,6 +16,8 @@ export interface HolderDeps {
   api: Pick<ApiClient, "get">;
   /** Runs a command through the node's agent, which works while the node is partitioned from the API server. */
   execInPod: (request: ExecInPodRequest) => Promise<ExecInPodReply>;
+  /** The roles whose command may run in pods with access to the host. Such a pod may appear after the user was asked. */
+  privilegedRoles?: readonly string[];
   /** These two read from caches. */
   pods: () => readonly Stored<Pod>[];
   slices: () => readonly EndpointSlice[];
@@ -58,10 +61,19 @@ export async function observe(role: Role, deps: HolderDeps): Promise<Observation
   return { candidates, ...byService(role, candidates, deps.slices()) };
 }
 
-async function byCommand(role: Role, command: string[], candidates: Stored<Pod>[], { execInPod }: HolderDeps): Promise<Finding> {
+async function byCommand(
+  role: Role,
+  command: string[],
+  candidates: Stored<Pod>[],
+  { execInPod, privilegedRoles }: HolderDeps,
+): Promise<Finding> {
   const timeoutMs = Math.ceil(durationToMs(role.timeout));
   const failureOf = async (pod: Stored<Pod>): Promise<string | undefined> => {
     if (!pod.spec?.nodeName) return "not scheduled";
+
+    const privileges = privilegedRoles?.includes(role.name) ? [] : listPrivileges(pod.spec);
+    if (privileges.length > 0) return `it has ${privileges.join(", ")}, so the command needs --allow-host-commands`;
+
     const container = role.container ?? pod.metadata.annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0]?.name ?? "";
     return execInPod({ pod: locatePod(pod), container, command, timeoutMs }).then(
       ({ exitCode, output }) => (exitCode === 0 ? undefined : withLastLine(`exit code ${exitCode}`, output)),

@@ -57,6 +57,16 @@ test("if nobody holds the role, the experiment is aborted with the output of the
   assert.deepEqual([verdict, reasons, cluster.state], ["aborted", [`after 30s, nobody holds the role primary: ${why}`], "untouched"]);
 });
 
+test("without consent, a command doesn't run in a pod that has access to the host", async () => {
+  const cluster = new SimulatedCluster();
+  const spec = { nodeName: "worker1", hostPID: true, containers: [{ name: "c" }] };
+  cluster.seed(Pods, { metadata: { name: "agent", namespace: "default", labels: { app: "agent" } }, spec });
+  cluster.exec = () => assert.fail("it has run");
+
+  const { reasons } = await run(cluster, { ...BY_COMMAND, labelSelector: "app=agent" });
+  assert.match(reasons.join(), /agent: it has hostPID, so the command needs --allow-host-commands/);
+});
+
 test("several holders abort the experiment, unless the role allows them", async () => {
   const withTwo = (role: object) => {
     const cluster = threePods();

@@ -37,6 +37,8 @@ export interface RunDeps {
   control: Control;
   requests: RequestDeps;
   workloadHost: WorkloadHost;
+  /** The result of `requireConsent`. */
+  privilegedRoles?: readonly string[];
   /** Measures the host's CPU load. */
   cpuStats: CpuStats;
   /** Reports progress to the user. `at_ms` is on the monotonic clock. */
@@ -291,11 +293,17 @@ async function awaitRecovery(
   };
 }
 
-const trackRoles = (roles: readonly Role[], view: ClusterView, { clock, api, control }: RunDeps, progress: RunDeps["progress"]) =>
+const trackRoles = (
+  roles: readonly Role[],
+  view: ClusterView,
+  { clock, api, control, privilegedRoles }: RunDeps,
+  progress: RunDeps["progress"],
+) =>
   new RoleTracker(roles, {
     clock,
     api,
     progress,
+    privilegedRoles,
     execInPod: (request) => control.execInPod(request),
     pods: () => view.pods.lister.list(),
     slices: () => view.slices.lister.list(),
