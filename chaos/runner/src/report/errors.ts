@@ -1,5 +1,5 @@
 import { groupBy } from "@flotilla/base";
-import { seriesLabel } from "../measure/samples.ts";
+import { countedSamples, isFailure, seriesLabel } from "../measure/samples.ts";
 import type { Run } from "../run/run-once.ts";
 import { escapeXml as e } from "./escape.ts";
 import { seconds } from "./page.ts";
@@ -8,11 +8,13 @@ const ROWS_MAX = 8;
 const ERROR_LENGTH_MAX = 300;
 
 /** Why the requests of loads and workloads failed, the most frequent reason first. */
-export function errorsHtml({ observations: { series, injected_ms }, redact }: Run): string {
+export function errorsHtml({ observations: { series, injected_ms, steadyMs }, redact }: Run): string {
   const groups = series.flatMap((each) => {
-    const { kind, samples } = each;
+    // If the steady state was never reached, the earlier errors say why.
+    const counted = countedSamples(each, { steadyMs, injected_ms });
+    const samples = counted.length > 0 ? counted : each.samples;
     const name = seriesLabel(each);
-    const failures = kind === "probe" ? [] : samples.filter(({ error }) => error !== undefined);
+    const failures = each.kind === "probe" ? [] : samples.filter(isFailure);
     // Errors that only differ in a port or a duration are the same.
     return [...groupBy(failures, ({ error = "" }) => error.replace(/\d{4,}/g, "")).values()].map((members) => ({ name, members }));
   });

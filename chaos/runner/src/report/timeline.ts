@@ -1,7 +1,7 @@
 // Everything that happened in a run, on one time axis. The HTML report and the dashboard both show this drawing.
 import { groupBy, type NonEmpty } from "@flotilla/base";
 import type { Anomaly, ClientOperation, Period } from "@flotilla/checkers";
-import { type Series, seriesLabel } from "../measure/samples.ts";
+import { countedSamples, type Series, seriesLabel } from "../measure/samples.ts";
 import { format, type WorkloadProgress } from "../measure/verdict.ts";
 import { holdersText, type RoleHistory } from "../roles/tracker.ts";
 import type { RunProgress } from "../run/run-once.ts";
@@ -35,7 +35,7 @@ const ANOMALY_LABELS: Record<Anomaly["kind"], string> = {
 
 /** @param until_ms where the axis ends, on the monotonic clock. While a run lasts, that is in the future */
 export function timeline(run: RunProgress, until_ms = run.observations.end_ms): string {
-  const { series, injected_ms } = run.observations;
+  const { series, injected_ms, steadyMs = Number.NEGATIVE_INFINITY } = run.observations;
   const end_ms = run.observations.end_ms - injected_ms;
   const relative = (from_ms: number, to_ms: number): Period => ({
     from_ms: from_ms - injected_ms,
@@ -57,7 +57,10 @@ export function timeline(run: RunProgress, until_ms = run.observations.end_ms): 
       .map((each) => {
         const workload = each.kind === "workload" ? run.workloads.find(({ name }) => name === each.name) : undefined;
         const heading = `${e(seriesLabel(each))} <small>${workload ? `${workload.model} workload` : "load"}</small>`;
-        return group(heading, clientLanes(axis, each, workload, relative));
+        // The counts must agree with the verdict, for which a load's warm-up doesn't count.
+        const counted = workload ? [] : countedSamples(each, { steadyMs, injected_ms });
+        const shown = counted.length > 0 ? { ...each, samples: counted } : each;
+        return group(heading, clientLanes(axis, shown, workload, relative));
       }),
     group(
       "Steady state",
