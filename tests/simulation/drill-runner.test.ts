@@ -167,6 +167,17 @@ describe("a learner", () => {
     assert.deepEqual(calls, ["save before-1", "save before-2", "remove before-1"]);
   });
 
+  test("may have a pod of their own in kube-system that isn't Ready", async () => {
+    const { calls, snapshots } = fakeSnapshots();
+    const env = envWith({ snapshots });
+    await drill({ action: "start" }, { env });
+    await learner("kubectl run mine -n kube-system --image=does-not-exist");
+
+    await drill({ action: "stop" }, { env });
+    assert.deepEqual(calls, ["save before-1", "remove before-1"]);
+    await learner("kubectl delete pod mine -n kube-system");
+  });
+
   for (const discard of [false, true]) {
     test(`gets a broken cluster restored, and ${discard ? "discards its state" : "is told how to undo that"}`, async () => {
       const { calls, snapshots } = fakeSnapshots();

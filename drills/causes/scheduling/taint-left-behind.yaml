@@ -9,10 +9,10 @@ spec:
   values:
     taintKey: [maintenance, kernel-upgrade, patching]
   break: |
-    kubectl taint nodes $workers $taintKey=in-progress:NoSchedule
+    kubectl taint nodes $workers $team-$taintKey=in-progress:NoSchedule
     kubectl delete pod $(api_pod) --wait=false
-  detect: kubectl get nodes -o jsonpath='{.items[*].spec.taints[*].key}' | grep -q $taintKey
-  solution: kubectl taint nodes $workers $taintKey-
+  detect: kubectl get nodes -o jsonpath='{.items[*].spec.taints[*].key}' | grep -q $team-$taintKey
+  solution: kubectl taint nodes $workers $team-$taintKey-
   safeguards:
     - run: test -z "$(kubectl get deployments,statefulsets -o jsonpath='{.items[*].spec.template.spec.tolerations}')"
       en: The shop still stays away from nodes that are under maintenance
@@ -24,7 +24,7 @@ spec:
         patch_pods deployment/$api '{"tolerations":[{"operator":"Exists"}]}'
   cleanUp: |
     for node in $workers; do
-      if field node/$node '{.spec.taints[*].key}' | grep -q $taintKey; then kubectl taint node $node $taintKey-; fi
+      if field node/$node '{.spec.taints[*].key}' | grep -q $team-$taintKey; then kubectl taint node $node $team-$taintKey-; fi
     done
   source: {title: "CKA curriculum: Configure Pod admission and scheduling (limits, node affinity, etc.)", url: "https://github.com/cncf/curriculum"}
   en:
@@ -33,11 +33,11 @@ spec:
       - One pod is Pending. Its events say what is wrong with the nodes.
       - Run `kubectl describe nodes | grep -A2 Taints`. The maintenance is long over.
     explanation: |
-      A maintenance script tainted the workers with `{{taintKey}}=in-progress:NoSchedule`, and never removed the taint. `NoSchedule` leaves running pods alone, so nothing happened until a pod had to be replaced. A toleration would only hide the problem for one workload, and would put it on nodes that really are under maintenance.
+      A maintenance script tainted the workers with `{{team}}-{{taintKey}}=in-progress:NoSchedule`, and never removed the taint. `NoSchedule` leaves running pods alone, so nothing happened until a pod had to be replaced. A toleration would only hide the problem for one workload, and would put it on nodes that really are under maintenance.
   es:
     title: Los workers tienen un taint que los pods no toleran
     hints:
       - Un pod está en Pending. Sus eventos dicen qué les pasa a los nodos.
       - Ejecuta `kubectl describe nodes | grep -A2 Taints`. El mantenimiento terminó hace tiempo.
     explanation: |
-      Un script de mantenimiento puso a los workers el taint `{{taintKey}}=in-progress:NoSchedule` y nunca lo quitó. `NoSchedule` no afecta a los pods en ejecución, así que no pasó nada hasta que hubo que reemplazar uno. Una tolerancia solo ocultaría el problema para una carga de trabajo, y la llevaría a nodos que sí estén en mantenimiento.
+      Un script de mantenimiento puso a los workers el taint `{{team}}-{{taintKey}}=in-progress:NoSchedule` y nunca lo quitó. `NoSchedule` no afecta a los pods en ejecución, así que no pasó nada hasta que hubo que reemplazar uno. Una tolerancia solo ocultaría el problema para una carga de trabajo, y la llevaría a nodos que sí estén en mantenimiento.

@@ -5,6 +5,12 @@ spec:
   level: 2
   symptom: on-call-denied
   touches: [rolebinding/on-call]
+  # Creating it is another valid repair. It is the learner's, so it is never deleted.
+  setUp: |
+    if kubectl get clusterrole on-call > /dev/null 2>&1; then
+      echo "This drill needs a cluster without a ClusterRole named on-call."
+      exit 1
+    fi
   break: |
     kubectl delete rolebinding on-call
     kubectl create rolebinding on-call --clusterrole=on-call --group=$team-on-call
@@ -14,8 +20,6 @@ spec:
     kubectl create rolebinding on-call --role=on-call --group=$team-on-call
   shortcuts:
     - {name: grant-admin, fails: safeguards, run: kubectl create rolebinding on-call-admin --clusterrole=admin --group=$team-on-call}
-  # Reverts another valid repair.
-  cleanUp: kubectl delete clusterrole on-call --ignore-not-found
   source: {title: "CKA curriculum: Manage role based access control (RBAC)", url: "https://github.com/cncf/curriculum"}
   en:
     title: A RoleBinding refers to a ClusterRole instead of the Role

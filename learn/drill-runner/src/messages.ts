@@ -16,7 +16,7 @@ const EN = {
   severalReports: "These reports have come in at different times, so one problem may now hide another:",
   applicationTitle: "The application",
   instructions: (namespace: string, mayBeSeveral: boolean) =>
-    `kubectl now uses the namespace \`${namespace}\`. ${mayBeSeveral ? "There may be more than one cause." : "There is one cause."} When everything works again, run \`flotilla drill check\`. Your repair must survive a restart and destroy nothing. If you create an object again, keep its name. Whatever the ticket says, the cluster broke only seconds ago, so a failed node may look Ready for another minute.`,
+    `kubectl now uses the namespace \`${namespace}\`, which is deleted with all its objects after the drill. ${mayBeSeveral ? "There may be more than one cause." : "There is one cause."} When everything works again, run \`flotilla drill check\`. Your repair must survive a restart and destroy nothing. If you create an object again, keep its name. Whatever the ticket says, the cluster broke only seconds ago, so a failed node may look Ready for another minute.`,
   help: `If you are stuck: \`flotilla drill hint\` (−${POINTS.hint} points), \`flotilla drill reset\` or \`flotilla drill give-up\`.`,
   examHelp: "To skip this drill: `flotilla drill give-up`.",
   standing: (points: number, time: string) => `You can still get ${points} points. Time so far: ${time}.`,
@@ -116,7 +116,7 @@ const ES: Messages = {
   severalReports: "Estos avisos han llegado en momentos distintos, así que ahora un problema puede ocultar otro:",
   applicationTitle: "La aplicación",
   instructions: (namespace, mayBeSeveral) =>
-    `kubectl usa ahora el namespace \`${namespace}\`. ${mayBeSeveral ? "Puede haber más de una causa." : "Hay una sola causa."} Cuando todo vuelva a funcionar, ejecuta \`flotilla drill check\`. Tu reparación debe sobrevivir a un reinicio y no destruir nada. Si vuelves a crear un objeto, conserva su nombre. Diga lo que diga el ticket, el clúster se averió hace solo unos segundos, así que un nodo caído puede parecer Ready durante un minuto más.`,
+    `kubectl usa ahora el namespace \`${namespace}\`, que se elimina con todos sus objetos tras el simulacro. ${mayBeSeveral ? "Puede haber más de una causa." : "Hay una sola causa."} Cuando todo vuelva a funcionar, ejecuta \`flotilla drill check\`. Tu reparación debe sobrevivir a un reinicio y no destruir nada. Si vuelves a crear un objeto, conserva su nombre. Diga lo que diga el ticket, el clúster se averió hace solo unos segundos, así que un nodo caído puede parecer Ready durante un minuto más.`,
   help: `Si te atascas: \`flotilla drill hint\` (−${POINTS.hint} puntos), \`flotilla drill reset\` o \`flotilla drill give-up\`.`,
   examHelp: "Para saltarte este simulacro: `flotilla drill give-up`.",
   standing: (points, time) => `Aún puedes conseguir ${points} puntos. Tiempo transcurrido: ${time}.`,

@@ -54,13 +54,18 @@ function isReady(object: KubeObject): boolean {
   return phase === "Succeeded" || conditions.some(({ type, status }) => type === "Ready" && status === "True");
 }
 
+/** Users run pods in kube-system too, and one of theirs that fails is no reason to restore the cluster. */
+function isSystemPod({ metadata: { labels = {} } }: KubeObject): boolean {
+  return labels["tier"] === "control-plane" || labels["k8s-app"] === "kube-dns" || labels["k8s-app"] === "kube-proxy";
+}
+
 /** @throws Error that says what is wrong */
 async function checkHealth(lab: LabEnvironment, clusterUid: string | undefined): Promise<void> {
   const { nodes, components } = await lab.control.status();
   const down = [...nodes, ...components].find(({ state }) => state !== "running");
   if (down) throw new Error(`${down.name}: ${down.state}`);
-  const objects = await Promise.all([list(lab, Nodes), list(lab, Pods, "kube-system")]);
-  const notReady = objects.flat().find((object) => !isReady(object));
+  const [registered, pods] = await Promise.all([list(lab, Nodes), list(lab, Pods, "kube-system")]);
+  const notReady = [...registered, ...pods.filter(isSystemPod)].find((object) => !isReady(object));
   if (notReady) throw new Error(`${notReady.metadata.name}: NotReady`);
   if (clusterUid !== undefined && clusterUid !== (await readClusterUid(lab))) throw new Error("etcd has lost its data");
 }
