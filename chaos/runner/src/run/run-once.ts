@@ -123,6 +123,8 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     await waitForComponents(control, clock, progress, signal);
     await view.start(runFinished.signal);
     await preparePods(experiment, view, owner, preparations, { ...deps, progress: (text) => deps.progress(text, clock.monotonic()) });
+    // That starts a process on every node, which killing and pausing don't need. Later, it would count as the loads' latency.
+    if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) await control.prepareFaults();
     await Promise.all([probeRunner.start(experiment), collector.start()]);
     await workloads.start((workload, attempts) => probeRunner.runClients("workload", workload, attempts));
     findings.push(...(await waitForSteadyState(series, clock, signal)));
@@ -132,8 +134,6 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     const alerts = (spec.expect.alerts ?? []).map((alert) => new AlertWatch(alert, alertDeps));
     for (const alert of alerts) await alert.prepare();
     trackingRoles = roleTracker.run(runFinished.signal);
-    // That starts a process on every node, which killing and pausing don't need.
-    if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
     await runBeforeFaults(experiment, deps);
     const workflowFinished = new AbortController();
