@@ -1,5 +1,5 @@
 // Tells a workload's ordinary failures, such as conflicts between transactions, from those that a fault has left behind.
-import type { Sample, Series } from "./samples.ts";
+import { isFailure, type Sample, type Series } from "./samples.ts";
 
 /** The loads and workloads run this long between the steady state and the first fault, to show what is normal. */
 export const BASELINE_MS = 2000;
@@ -16,25 +16,40 @@ export function omitOrdinaryFailures(series: Series, steadyMs: number, faultsEnd
   if (series.kind !== "workload") return series;
 
   const baseline = series.samples.filter(({ end_ms }) => end_ms >= steadyMs && end_ms < steadyMs + BASELINE_MS);
-  const failures = baseline.filter(({ error }) => error !== undefined);
-  const rate = failures.length / baseline.length;
-  if (failures.length === 0 || rate === 1) return series;
+  const knownErrors = new Set(baseline.filter(isFailure).map(classifyError));
+  if (knownErrors.size === 0) return series;
 
-  const knownErrors = new Set(failures.map(classifyError));
-  const during: boolean[] = [];
-  const after: boolean[] = [];
-  const samples = series.samples.filter((sample) => {
-    if (sample.end_ms < steadyMs) return true;
-    const recent = sample.start_ms < faultsEndedMs ? during : after;
-    if (recent.push(sample.error !== undefined) > WINDOW_SIZE) recent.shift();
-    if (sample.error === undefined) return true;
+  // Reads that succeed must not make up for writes that all fail.
+  const ordinary = new Set(
+    [isRead, (sample: Sample) => !isRead(sample)].flatMap((isOfKind) => {
+      const samples = series.samples.filter((sample) => sample.end_ms >= steadyMs && isOfKind(sample));
+      const during = samples.filter(({ start_ms }) => start_ms < faultsEndedMs);
+      const after = samples.filter(({ start_ms }) => start_ms >= faultsEndedMs);
+      return [during, after].flatMap((period) => findOrdinaryFailures(period, baseline.filter(isOfKind), knownErrors));
+    }),
+  );
+  return { ...series, samples: series.samples.filter((sample) => !ordinary.has(sample)) };
+}
+
+const isRead = ({ operation }: Sample): boolean => operation === "read" || operation === "dequeue";
+
+/** Compares the operations up to each failure with the baseline, by a two-proportion z-test. */
+function findOrdinaryFailures(samples: Sample[], baseline: Sample[], knownErrors: ReadonlySet<string>): Sample[] {
+  const known = baseline.filter(isFailure);
+  const rate = known.length / baseline.length;
+  if (baseline.length === 0 || rate === 1) return [];
+
+  return samples.filter((sample, i) => {
+    if (!isFailure(sample) || !knownErrors.has(classifyError(sample))) return false;
+
+    const recent = samples.slice(Math.max(0, i + 1 - WINDOW_SIZE), i + 1);
+    const failed = recent.filter(isFailure).length;
+    const pooled = (failed + known.length) / (recent.length + baseline.length);
+    const standardError = Math.sqrt(pooled * (1 - pooled) * (1 / recent.length + 1 / baseline.length));
 
     // The second bound keeps a baseline of few operations from excusing an outage.
-    const standardError = Math.sqrt(rate * (1 - rate) * (1 / recent.length + 1 / baseline.length));
-    const maxRate = Math.min(rate + STANDARD_ERRORS * standardError, (1 + rate) / 2);
-    return recent.filter(Boolean).length / recent.length > maxRate || !knownErrors.has(classifyError(sample));
+    return failed / recent.length <= Math.min(rate + STANDARD_ERRORS * standardError, (1 + rate) / 2);
   });
-  return { ...series, samples };
 }
 
 /** Drops the name of the operation, and words with digits such as the ID of a transaction. An HTTP status stays. */

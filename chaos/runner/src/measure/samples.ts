@@ -4,6 +4,8 @@ import type { Connections, Phase } from "../experiment/types.ts";
 export interface Sample {
   start_ms: number;
   end_ms: number;
+  /** The name of a workload's operation, such as "read". */
+  operation?: string;
   /** Why it failed; undefined if it worked. */
   error: string | undefined;
   /** What a failed attempt has printed. Of several failures close together, only the first and the last keep it. */

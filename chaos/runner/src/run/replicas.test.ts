@@ -215,6 +215,19 @@ test("a queue with unknown outcomes only passes if every acknowledged message wa
   assert.equal(metrics.dataLoss, undefined);
 });
 
+test("a database that only serves reads has not recovered, although its writes often conflicted before", async () => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const db = new Database("register");
+    const random = seededRandom(seed);
+    db.intercept = ({ f }) => {
+      const rate = db.cluster.state === "untouched" ? 0.5 : 1;
+      return f !== "read" && random.next() < rate ? { type: "fail", error: "conflict" } : undefined;
+    };
+
+    assert.match((await db.run({ perSecond: 20 }, { seed })).text, /^FAILED: workload w still fails/, `seed ${seed}`);
+  }
+});
+
 test("a workload has recovered if it fails no more often and no differently than before the fault", async () => {
   const runWith = async (seed: number, rateAfter: number, errorAfter = "conflict") => {
     const db = new Database("counter");

@@ -2,7 +2,11 @@ import type { ApiClient } from "@flotilla/client";
 import type { createHttpConnection } from "./http-connection.ts";
 
 /** Does one request or check. Rejects with the reason if it failed. */
-export type Attempt = (signal: AbortSignal) => Promise<void>;
+export interface Attempt {
+  (signal: AbortSignal): Promise<void>;
+  /** For a workload's client, the name of the operation that it has begun last. */
+  operation?: string;
+}
 
 /** The fields are those of PodLogOptions. */
 export interface LogRequest {

@@ -33,7 +33,7 @@ export async function repeat(
     const result = await tryOnce(clock, attempt, timeout_ms, cancelAtEnd ? signal : undefined);
     const end_ms = clock.monotonic();
     if (signal.aborted) return; // it may have failed only because the run is over
-    record({ start_ms, end_ms, ...result });
+    record({ start_ms, end_ms, ...result, ...(attempt.operation && { operation: attempt.operation }) });
     await sleep(clock, Math.max(result.error === undefined ? 0 : 1, start_ms + pace.period_ms - end_ms), pace.wake);
   }
 }

@@ -55,9 +55,16 @@ export class Workload {
     });
     this.deps.signal.throwIfAborted();
     this.deps.signal.addEventListener("abort", this.closeClients);
-    const attempts = this.clients.map((client) => async () => void (await client.perform(this.generator.next())));
+    const attempts = this.clients.map((client) => {
+      const attempt: Attempt = async () => {
+        const invocation = this.generator.next();
+        attempt.operation = invocation.f;
+        await client.perform(invocation);
+      };
+      return attempt;
+    });
     // The first operation includes the start of the process, which must not count as latency. If it fails, the next one will show that.
-    await Promise.allSettled(attempts.map((attempt) => attempt()));
+    await Promise.allSettled(attempts.map((attempt) => attempt(this.deps.signal)));
     return attempts;
   }
 
