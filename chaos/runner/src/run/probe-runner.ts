@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import { type Clock, type Logger, type Random, seededRandom } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Experiment, Load } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
@@ -151,27 +151,43 @@ export class ProbeRunner {
 
   private async startHttpLoad({ name, perSecond, clients, timeout }: Load, http: NonNullable<Load["http"]>): Promise<void> {
     const { clock, requests } = this.deps;
+    // Drawing from the run's generator would make the targets of faults depend on the number of requests.
+    const random = seededRandom(1);
     const kinds = http.connections === "both" ? (["new", "keep-alive"] as const) : [http.connections];
 
-    for (const [i, connections] of kinds.entries()) {
+    const lanes: { attempt: Attempt; close: () => void; record: (sample: Sample) => void }[] = [];
+    for (const connections of kinds) {
       const client = await createHttpClient(http, connections === "new" ? 0 : clients, requests);
-      const record = this.addIntermittent({ name, kind: "http", connections });
-      const options = {
-        startMs: clock.monotonic() + (1000 * i) / perSecond,
-        periodMs: (1000 * kinds.length) / perSecond,
-        timeoutMs: durationToMs(timeout),
-        onSkip: (count: number) => void this.skips.push({ atMs: clock.monotonic(), count }),
-        onStart: (scheduledMs: number) => {
-          const request = Symbol();
-          this.waitingSince_ms.set(request, scheduledMs);
-          return (sample: Sample) => {
-            this.waitingSince_ms.delete(request);
-            record(sample);
-          };
-        },
-      };
-      this.loops.push(runOpenLoop(clock, client.attempt, options, this.stopped.signal).finally(client.close));
+      lanes.push({ ...client, record: this.addIntermittent({ name, kind: "http", connections }) });
     }
+
+    // If the kinds strictly alternated, a round-robin proxy would put all kept-alive connections on every second pod.
+    const turns: typeof lanes = [];
+    const options = {
+      startMs: clock.monotonic(),
+      periodMs: 1000 / perSecond,
+      timeoutMs: durationToMs(timeout),
+      onSkip: (count: number) => void this.skips.push({ atMs: clock.monotonic(), count }),
+      onStart: (scheduledMs: number) => {
+        turns.shift();
+        if (turns.length === 0) turns.push(...(random.next() < 0.5 ? lanes : lanes.toReversed()));
+        const { record } = turns[0]!;
+
+        const request = Symbol();
+        this.waitingSince_ms.set(request, scheduledMs);
+        return (sample: Sample) => {
+          this.waitingSince_ms.delete(request);
+          record(sample);
+        };
+      },
+    };
+
+    const loop = runOpenLoop(clock, (signal) => turns[0]!.attempt(signal), options, this.stopped.signal);
+    this.loops.push(
+      loop.finally(() => {
+        for (const { close } of lanes) close();
+      }),
+    );
   }
 
   /** Successes and failures alternate while one pod is down or transactions conflict, so failures that are close together are one event. */

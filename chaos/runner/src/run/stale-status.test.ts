@@ -216,6 +216,21 @@ for (const [name, { tolerances, spec, arrange }] of Object.entries(SCENARIOS)) {
   });
 }
 
+test("both kinds of connections reach both pods behind a round-robin proxy", async () => {
+  const cluster = new SimulatedCluster();
+  let count = 0;
+  cluster.serve = () => ({ status: count++ % 2 === 0 && cluster.state === "faulty" ? 500 : 200, delay_ms: 5 });
+
+  const load = [{ name: "web", http: { url: "http://web/" } }];
+  const [run] = (await cluster.run({ load, faults: hitNodes("pause", "worker1") })).runs;
+
+  const failing = run?.observations.series.filter(({ samples }) => samples.some(({ error }) => error));
+  assert.deepEqual(
+    failing?.map(({ connections }) => connections),
+    ["new", "keep-alive"],
+  );
+});
+
 test("every metric has a scenario", () => {
   const compared = Object.values(SCENARIOS).flatMap(({ tolerances }) => Object.keys(tolerances));
   assert.deepEqual(new Set(compared), new Set(Object.keys(METRICS)));
