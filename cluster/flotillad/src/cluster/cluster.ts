@@ -1,4 +1,5 @@
 import { mkdirSync, readFileSync } from "node:fs";
+import { joinHostPort, retry, withTimeout } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, controlPlanesOf, describeSpec, hostAddressOf, nodeAddress, nodesOf } from "@flotilla/cluster-spec";
@@ -15,6 +16,7 @@ import {
   cloudToken,
   createCloud,
   createRelay,
+  getInside,
   type HeldPort,
   listeningDescriptor,
   PortMappings,
@@ -43,6 +45,8 @@ import { EtcdLeaderFinder } from "./leaders.ts";
 
 /** How long a start waits for a node's container. After that the node is down until its container starts. */
 const CONTAINER_WAIT_MS = 20_000;
+const PROXY_WAIT_MS = 30_000;
+const PROXY_HEALTH_PORT = 10256;
 
 export interface ClusterDeps extends ProvisionerDeps {
   /** Undefined if the gateway and the nodes already have one. */
@@ -74,6 +78,8 @@ export class Cluster {
   private readonly cloud: Supervised;
   private readonly etcdLeader: EtcdLeaderFinder;
   readonly forwards: ServiceForwards;
+  /** The node through which external traffic is routed. */
+  private gateway: string | undefined;
   readonly tunnels: TunnelSockets;
   private readonly mappings: PortMappings;
   private readonly registry: LocalRegistry;
@@ -158,7 +164,9 @@ export class Cluster {
   setDown(name: string, down: boolean, cause?: DownCause): void {
     recordDown(this.state, [name], down, cause);
     this.save();
-    this.updateRoutes().catch((error) => this.deps.log.debug("could not update the routes into the cluster", { error }));
+
+    const routed = down ? this.updateRoutes() : this.waitForProxy(name).then(() => this.updateRoutes());
+    routed.catch((error) => this.deps.log.debug("could not update the routes into the cluster", { error }));
   }
 
   save(): void {
@@ -252,9 +260,24 @@ export class Cluster {
     await this.etcdLeader.open(controlPlanesOf(this.spec), this.layout.run, this.layout.forwardSocket, access);
   }
 
+  /** Traffic that moved to a node before its kube-proxy has rules would be lost. Gives up after a while, since there may be none. */
+  private async waitForProxy(name: string): Promise<void> {
+    const { clock } = this.deps;
+    const node = nodesOf(this.spec).find((each) => each.name === name);
+    const isRouteIntact = this.gateway !== undefined && this.gateway !== name && !this.state.down.includes(this.gateway);
+    if (!node || !isRouteIntact || nodesOf(this.spec).find((each) => !this.state.down.includes(each.name))?.name !== name) return;
+
+    const target = joinHostPort(nodeAddress(this.spec, node), PROXY_HEALTH_PORT);
+    const check = () => withTimeout(clock, 1000, (signal) => getInside(this.layout.forwardSocket, target, "/livez", signal));
+    await retry(clock, { timeout_ms: PROXY_WAIT_MS, interval_ms: 250 }, check).catch((error) =>
+      this.deps.log.debug("kube-proxy is not live", { node: name, error }),
+    );
+  }
+
   /** Routes external traffic through the first node that isn't down. */
   private async updateRoutes(): Promise<void> {
     const gateway = nodesOf(this.spec).find(({ name }) => !this.state.down.includes(name));
+    this.gateway = gateway?.name;
     if (gateway) await this.deps.driver.routeThrough(gateway, this.spec.network);
   }
 

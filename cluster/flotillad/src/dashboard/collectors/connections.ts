@@ -1,4 +1,3 @@
-import { get } from "node:http";
 import { joinHostPort, withTimeout } from "@flotilla/base";
 import {
   type Collector,
@@ -8,12 +7,11 @@ import {
   type Sources,
   setConnectionRates,
 } from "@flotilla/dashboard-server/core.ts";
-import { connectInside } from "@flotilla/forwarding/tunnel.ts";
+import { getInside } from "../../access/index.ts";
 import type { Cluster } from "../../cluster/index.ts";
 
 const METRICS_PORT = 10249;
 const TIMEOUT_MS = 1500;
-const RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Collects the rate of connections to each Service's endpoints from the nodes' kube-proxies, while the dashboard is open. */
 export function connections({ clock, live, log }: Sources): Collector<Cluster> {
@@ -28,7 +26,9 @@ export function connections({ clock, live, log }: Sources): Collector<Cluster> {
       const read = async (node: string, address: string): Promise<EndpointCount[]> => {
         try {
           const target = joinHostPort(address, METRICS_PORT);
-          const metrics = await withTimeout(clock, TIMEOUT_MS, (signal) => scrape(cluster.layout.forwardSocket, target, signal));
+          const metrics = await withTimeout(clock, TIMEOUT_MS, (signal) =>
+            getInside(cluster.layout.forwardSocket, target, "/metrics", signal),
+          );
           const reading = { counts: parseEndpointCounts(metrics), at_ms: clock.monotonic() };
           after.set(node, reading);
           const last = before.get(node);
@@ -48,26 +48,4 @@ export function connections({ clock, live, log }: Sources): Collector<Cluster> {
       setConnectionRates(live, []);
     },
   };
-}
-
-/** Returns /metrics of an address in the cluster network. @throws Error unless the response has status 200 */
-async function scrape(forwardSocket: string, target: string, signal: AbortSignal): Promise<string> {
-  const socket = await connectInside(forwardSocket, target);
-  try {
-    return await new Promise<string>((resolve, reject) => {
-      const request = get({ createConnection: () => socket, path: "/metrics", signal }, (response) => {
-        let text = "";
-        response.setEncoding("utf8").on("data", (chunk: string) => {
-          text += chunk;
-          if (text.length > RESPONSE_BYTES_MAX) request.destroy(new Error("the response is too large"));
-        });
-        response.on("end", () => (response.statusCode === 200 ? resolve(text) : reject(new Error(`status ${response.statusCode}`))));
-        response.on("error", reject);
-      });
-      request.on("error", reject);
-      socket.resume();
-    });
-  } finally {
-    socket.destroy();
-  }
 }
