@@ -64,7 +64,7 @@ const EN = {
   noSnapshot: (reason: string) => `No snapshot was saved (${reason}). Scripts will revert the drill, but not your own changes.`,
   filesReverted: (node: string, command: string) =>
     `Reverted the configuration files of ${node}. Bring them back, with any cause that is still in them, with: ${command}`,
-  restoring: "The scripts could not repair the cluster, so it needs the snapshot from before the drill.",
+  restoring: (why: string) => `The scripts could not repair the cluster (${why}), so it needs the snapshot from before the drill.`,
   undoSaved: (command: string) => `Saved what the restore replaces. Bring it back with: ${command}`,
   notRestored: (command: string) =>
     `The cluster is healthy, so changes outside the drill's namespace stay. To discard everything since the drill began: ${command}`,
@@ -160,7 +160,7 @@ const ES: Messages = {
   noSnapshot: (reason) => `No se ha guardado ningún snapshot (${reason}). Los scripts revertirán el simulacro, pero no tus cambios.`,
   filesReverted: (node, command) =>
     `Se han revertido los archivos de configuración de ${node}. Recupéralos, con las causas que aún contengan, con: ${command}`,
-  restoring: "Los scripts no han podido reparar el clúster, así que hace falta el snapshot anterior al simulacro.",
+  restoring: (why) => `Los scripts no han podido reparar el clúster (${why}), así que hace falta el snapshot anterior al simulacro.`,
   undoSaved: (command) => `Se ha guardado lo que la restauración reemplaza. Recupéralo con: ${command}`,
   notRestored: (command) =>
     `El clúster está sano, así que se conservan los cambios fuera del namespace del simulacro. Para descartar todo desde que empezó: ${command}`,

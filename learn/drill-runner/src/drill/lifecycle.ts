@@ -170,7 +170,7 @@ export async function tearDown(
   const problems = [...failures, ...changes];
 
   if (snapshots && snapshot && (isTrial ? problems.length > 0 : !isHealthy)) {
-    notify((messages) => messages.restoring);
+    notify((messages) => messages.restoring(problems.at(-1) ?? ""));
     await snapshots.restore(snapshot.name, discard, (undo) =>
       notify((messages) => messages.undoSaved(formatCommand(env, `snapshot restore ${undo}`))),
     );
