@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const STAMP = "node_modules/.package-lock.json";
 
 /** @param {string} path */
-const modified_ms = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+const modifiedMs = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /** @param {string} message @param {string} hint */
 function fail(message, hint) {
@@ -23,7 +23,7 @@ function fail(message, hint) {
 
 function installDependencies() {
   const isInstalled = existsSync(join(root, "node_modules/.bin/flotilla"));
-  if (isInstalled && modified_ms(STAMP) >= Math.max(modified_ms("package.json"), modified_ms("package-lock.json"))) return;
+  if (isInstalled && modifiedMs(STAMP) >= Math.max(modifiedMs("package.json"), modifiedMs("package-lock.json"))) return;
   if (isInstallDisabled()) {
     if (!isInstalled) fail("the npm packages are missing, and automatic installation is disabled", "Install them with: npm install");
     return;
@@ -36,7 +36,7 @@ function installDependencies() {
   });
   if (status !== 0) fail(error?.message ?? "npm install failed", "Is the package registry reachable? Try `npm install` manually.");
   // npm doesn't touch the file if nothing had to be installed.
-  if (modified_ms(STAMP) > 0) utimesSync(join(root, STAMP), new Date(), new Date());
+  if (modifiedMs(STAMP) > 0) utimesSync(join(root, STAMP), new Date(), new Date());
 }
 
 installDependencies();

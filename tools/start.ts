@@ -23,24 +23,24 @@ function prepareHost(): void {
   if (command) fail("this host is missing tools that cluster networking requires", `Install them, for example with: ${command}`);
 }
 
-const modified_ms = (path: string) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+const modifiedMs = (path: string) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /** Returns when a source file below a directory was last modified. */
-function lastChange_ms(directory: string): number {
-  let latest_ms = 0;
+function lastChangeMs(directory: string): number {
+  let latestMs = 0;
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     if (entry.name === "node_modules" || entry.name === "dist") continue;
     const path = join(directory, entry.name);
-    if (entry.isDirectory()) latest_ms = Math.max(latest_ms, lastChange_ms(path));
-    else if (/\.(tsx?|mjs|json|css|html|svg)$/.test(entry.name)) latest_ms = Math.max(latest_ms, modified_ms(path));
+    if (entry.isDirectory()) latestMs = Math.max(latestMs, lastChangeMs(path));
+    else if (/\.(tsx?|mjs|json|css|html|svg)$/.test(entry.name)) latestMs = Math.max(latestMs, modifiedMs(path));
   }
-  return latest_ms;
+  return latestMs;
 }
 
 function buildIfStale(): void {
-  const built_ms = modified_ms(join(ROOT, "dist/.built"));
+  const builtMs = modifiedMs(join(ROOT, "dist/.built"));
   const directories = ["tools", ...workspaces().map(({ directory }) => directory)];
-  if (directories.every((directory) => lastChange_ms(join(ROOT, directory)) < built_ms)) return;
+  if (directories.every((directory) => lastChangeMs(join(ROOT, directory)) < builtMs)) return;
   log("Building the components");
   try {
     buildComponents();

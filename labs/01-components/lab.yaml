@@ -30,7 +30,7 @@ spec:
       solution: answer kubectl=no site=yes
 
     - name: freeze
-      probes: [{name: site, every_ms: 100, http: {service: site}}]
+      probes: [{name: site, everyMs: 100, http: {service: site}}]
       record:
         # Look up the application's address while the API servers are still available.
         - {name: reached, value: "true", when: probe.site.ok > 0}

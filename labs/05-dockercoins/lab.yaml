@@ -16,7 +16,7 @@ spec:
         for part in redis rng hasher worker webui; do kubectl create deployment $part --image=dockercoins/$part:v0.1; done
 
     - name: connect
-      probes: [{name: coins, every_ms: 250, http: {service: webui, path: /json}}]
+      probes: [{name: coins, everyMs: 250, http: {service: webui, path: /json}}]
       done: probe.coins.rates.hashes > 0.0
       solution: |
         kubectl expose deployment redis --port=6379
@@ -25,7 +25,7 @@ spec:
         kubectl expose deployment webui --port=80 --type=NodePort
 
     - name: predict
-      probes: [{name: coins, every_ms: 250, http: {service: webui, path: /json}}]
+      probes: [{name: coins, everyMs: 250, http: {service: webui, path: /json}}]
       record:
         - {name: before, value: probe.coins.rates.hashes, when: probe.coins.seconds > 3.0 && probe.coins.rates.hashes > 0.0}
       predict:
@@ -37,7 +37,7 @@ spec:
       solution: kubectl scale deployment worker --replicas=$workers
 
     - name: compare
-      probes: [{name: coins, every_ms: 250, http: {service: webui, path: /json}}]
+      probes: [{name: coins, everyMs: 250, http: {service: webui, path: /json}}]
       record:
         - {name: after, value: probe.coins.rates.hashes, when: probe.coins.seconds > 4.0}
         - {name: factor, value: double(recorded.after) / double(recorded.before)}

@@ -38,7 +38,7 @@ spec:
       solution: answer lost=0 down=no
 
     - name: update
-      probes: [{name: site, every_ms: 25, http: {service: "$app"}}]
+      probes: [{name: site, everyMs: 25, http: {service: "$app"}}]
       record:
         - name: updated
           value: pods.ready()
@@ -48,7 +48,7 @@ spec:
       solution: kubectl set image deployment/$app web=lab/web:v2
 
     - name: break
-      probes: [{name: site, every_ms: 25, http: {service: "$app"}}]
+      probes: [{name: site, everyMs: 25, http: {service: "$app"}}]
       record:
         - name: reason
           value: >-

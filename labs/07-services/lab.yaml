@@ -31,7 +31,7 @@ spec:
       solution: answer share=$((100 / replicas))
 
     - name: ask
-      probes: [{name: site, every_ms: 20, http: {service: "$app"}}]
+      probes: [{name: site, everyMs: 20, http: {service: "$app"}}]
       record:
         - {name: requests, value: probe.site.ok, when: probe.site.ok >= 60 && probe.site.answers.size() > 1}
         - name: share

@@ -22,7 +22,7 @@ spec:
       solution: answer next=cp2 seconds=1
 
     - name: kill
-      probes: [{name: writes, every_ms: 20, write: true}]
+      probes: [{name: writes, everyMs: 20, write: true}]
       record:
         - {name: oldLeader, value: etcdLeader, when: etcdLeader != '' && probe.writes.ok > 0}
         - {name: oldTerm, value: term, when: etcdLeader == recorded.oldLeader}

@@ -20,7 +20,7 @@ spec:
       solution: answer one=yes two=no site=yes
 
     - name: one
-      probes: [{name: writes, every_ms: 50, write: true}]
+      probes: [{name: writes, everyMs: 50, write: true}]
       record:
         - {name: frozen, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused')[0].node"}
         # If the leader was paused, writes only succeed again after an election.
@@ -29,8 +29,8 @@ spec:
 
     - name: two
       probes:
-        - {name: writes, every_ms: 50, write: true}
-        - {name: site, every_ms: 50, http: {service: site}}
+        - {name: writes, everyMs: 50, write: true}
+        - {name: site, everyMs: 50, http: {service: site}}
       record:
         - {name: reached, value: "true", when: probe.site.ok > 0}
         - {name: count, value: "2", when: "components.filter(c, c.component == 'etcd' && c.state == 'paused').size() == 2"}
@@ -42,7 +42,7 @@ spec:
         flotilla pause etcd@cp2
 
     - name: back
-      probes: [{name: writes, every_ms: 50, write: true}]
+      probes: [{name: writes, everyMs: 50, write: true}]
       record:
         - {name: woken, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused').size()", when: "components.filter(c, c.component == 'etcd' && c.state == 'paused').size() < 2"}
         - {name: again, value: probe.writes.ok, when: probe.writes.ok > 0 && probe.writes.silence < 1.0}

@@ -24,7 +24,7 @@ spec:
       solution: answer elections=0 writes=yes
 
     - name: cut
-      probes: [{name: writes, every_ms: 50, write: true}]
+      probes: [{name: writes, everyMs: 50, write: true}]
       record:
         - {name: term, value: term, when: probe.writes.ok > 0}
         - {name: cut, value: "true", when: "cuts.exists(c, c.from == recorded.leader && c.to == recorded.near)"}
@@ -36,7 +36,7 @@ spec:
         flotilla chaos inject cut "$leader" "$near" --for 2m
 
     - name: both
-      probes: [{name: writes, every_ms: 50, write: true}]
+      probes: [{name: writes, everyMs: 50, write: true}]
       predict:
         - {name: next, is: recorded.next}
       record:

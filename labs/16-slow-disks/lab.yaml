@@ -24,7 +24,7 @@ spec:
       solution: answer one=0.1 two=0.5 replaced=no
 
     - name: one
-      probes: [{name: writes, every_ms: 10, write: true}]
+      probes: [{name: writes, everyMs: 10, write: true}]
       record:
         - {name: slow, value: "true", when: "slowDisks == [recorded.leader]"}
         - {name: oneWrites, value: probe.writes.ok, when: now > at.slow + 1.0}
@@ -34,7 +34,7 @@ spec:
         flotilla chaos inject slow-disk "$leader" --latency 500ms --for 3m
 
     - name: two
-      probes: [{name: writes, every_ms: 10, write: true}]
+      probes: [{name: writes, everyMs: 10, write: true}]
       record:
         - {name: bothSlow, value: "true", when: recorded.leader in slowDisks && recorded.follower in slowDisks}
         - {name: twoWrites, value: probe.writes.ok, when: now > at.bothSlow + 1.0}

@@ -42,7 +42,7 @@ spec:
       solution: answer writes=20 site=yes
 
     - name: fill
-      probes: [{name: site, every_ms: 200, http: {service: $app}}]
+      probes: [{name: site, everyMs: 200, http: {service: $app}}]
       # The last write that was accepted, as soon as there is an alarm.
       command: |
         if flotilla etcdctl alarm list | grep -q NOSPACE; then
@@ -55,7 +55,7 @@ spec:
         for i in $(seq 60); do kubectl annotate configmap $app try=$i --overwrite || break; done
 
     - name: delete
-      probes: [{name: writes, every_ms: 200, write: true}]
+      probes: [{name: writes, everyMs: 200, write: true}]
       predict:
         - {name: helps, is: recorded.helps}
       record:
@@ -80,7 +80,7 @@ spec:
         answer alarm="$(flotilla etcdctl alarm list | sed 's/.*alarm:\([A-Z]*\).*/\1/')"
 
     - name: disarm
-      probes: [{name: writes, every_ms: 200, write: true}]
+      probes: [{name: writes, everyMs: 200, write: true}]
       record:
         - {name: works, value: "true", when: probe.writes.ok > 0}
         - {name: outage, value: at.works - at.writes}

@@ -125,7 +125,7 @@ spec:
       solution: answer team=5 site=5
 
     - name: rollout
-      probes: [{name: site, every_ms: 200, http: {service: $shop}}]
+      probes: [{name: site, everyMs: 200, http: {service: $shop}}]
       # Whether the team gets a response from the API server.
       command: &team |
         if kubectl --as=ops get deployments --request-timeout=5s >/dev/null 2>&1; then echo yes; else echo no; fi
@@ -155,7 +155,7 @@ spec:
         kubectl patch flowschema lab-emergency --type=merge -p '{"spec":{"matchingPrecedence":500}}'
 
     - name: end
-      probes: [{name: site, every_ms: 200, http: {service: $shop}}]
+      probes: [{name: site, everyMs: 200, http: {service: $shop}}]
       record:
         - {name: again, value: "true", when: "deployments.named('telemetry').spec.replicas == 0 && probe.site.ok > 0"}
         - {name: outage, value: at.again - at.silence + recorded.silence}

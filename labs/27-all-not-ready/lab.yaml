@@ -63,7 +63,7 @@ spec:
       solution: flotilla resume "$(flotilla status | sed -n 's/^\(kubelet@[a-z0-9]*\) .* paused .*/\1/p')"
 
     - name: all
-      probes: [{name: site, every_ms: 100, http: {service: $app}}]
+      probes: [{name: site, everyMs: 100, http: {service: $app}}]
       predict:
         - {name: evicted, is: recorded.evicted}
         - {name: site, is: recorded.siteAnswers}
@@ -91,7 +91,7 @@ spec:
         answer pod="$(flotilla ssh cp1 curl -s $address | cut -d ' ' -f 2)"
 
     - name: back
-      probes: [{name: site, every_ms: 100, http: {service: $app}}]
+      probes: [{name: site, everyMs: 100, http: {service: $app}}]
       record:
         - {name: again, value: "true", when: "probe.site.ok > 0 && nodes.all(n, n.is('Ready'))"}
         - {name: outage, value: at.again - at.dark + recorded.dark}

@@ -22,7 +22,7 @@ export interface ClusterOptions {
 }
 
 /** Upstream etcd takes a snapshot every 10000 writes. These limits are lower, so that runs include snapshots. */
-const LIMITS = { snapshotCount: 1500, logEntries_max: 500, segment_bytes_max: 4 << 20 };
+const LIMITS = { snapshotCount: 1500, maxLogEntries: 500, maxSegmentBytes: 4 << 20 };
 
 /** A whole cluster in one process. Its size depends on the seed. */
 export class Cluster {

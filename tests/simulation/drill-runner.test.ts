@@ -220,7 +220,7 @@ describe("a learner", () => {
 
 describe("the proof", () => {
   async function problemsOf(catalog: Catalog, name: string): Promise<string> {
-    const { trials } = planTrials(catalog, SIZE, { names: [name], seed: 1, symptomTimeout_ms: 0 });
+    const { trials } = planTrials(catalog, SIZE, { names: [name], seed: 1, symptomTimeoutMs: 0 });
     assert.ok(trials.length >= 2);
     const problems: string[] = [];
     for (const trial of trials) problems.push((await cluster.until(runTrial(envWith({ catalog }), trial, 2000))).problem ?? "");

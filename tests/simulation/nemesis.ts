@@ -35,10 +35,10 @@ const FAULTS: readonly Fault[] = [
     inject({ simulator, supervisors }) {
       const { name, running } = simulator.pick(supervisors);
       if (running?.kind !== "running") return;
-      const pause_ms = simulator.between(...PAUSE_MS);
-      simulator.note(name, `is paused for ${Math.round(pause_ms)} ms`);
+      const pauseMs = simulator.between(...PAUSE_MS);
+      simulator.note(name, `is paused for ${Math.round(pauseMs)} ms`);
       running.pause();
-      simulator.after(pause_ms, () => running.resume());
+      simulator.after(pauseMs, () => running.resume());
     },
   },
   {
@@ -56,8 +56,8 @@ const FAULTS: readonly Fault[] = [
     inject({ simulator, supervisors }) {
       const { name, running } = simulator.pick(supervisors);
       if (!running) return;
-      const fault = { rate: simulator.between(0.95, 1.05), offset_ms: Math.round(simulator.between(-20_000, 20_000)) };
-      simulator.note(name, `has a clock that is ${fault.offset_ms} ms off`);
+      const fault = { rate: simulator.between(0.95, 1.05), offsetMs: Math.round(simulator.between(-20_000, 20_000)) };
+      simulator.note(name, `has a clock that is ${fault.offsetMs} ms off`);
       running.clock.drift(fault);
     },
   },
@@ -102,11 +102,11 @@ const FAULTS: readonly Fault[] = [
     perMinute: 1,
     inject({ simulator, network }) {
       network.faults = simulator.pick([
-        { loss: 0.05, duplication: 0.05, delay_ms: [0.1, 20] },
-        { loss: 0.2, duplication: 0.1, delay_ms: [1, 50] },
-        { loss: 0, duplication: 0, delay_ms: [20, 200] },
+        { loss: 0.05, duplication: 0.05, delayMs: [0.1, 20] },
+        { loss: 0.2, duplication: 0.1, delayMs: [1, 50] },
+        { loss: 0, duplication: 0, delayMs: [20, 200] },
       ]);
-      simulator.note("-", `the network delays by up to ${network.faults.delay_ms[1]} ms`);
+      simulator.note("-", `the network delays by up to ${network.faults.delayMs[1]} ms`);
       simulator.after(simulator.between(...SLOW_MS), () => (network.faults = QUIET));
     },
   },
@@ -147,7 +147,7 @@ export class Nemesis {
     for (const { disk } of members) disk.slowness = 1;
     for (const { running } of supervisors) {
       running?.resume();
-      running?.clock.drift({ rate: 1, offset_ms: 0 });
+      running?.clock.drift({ rate: 1, offsetMs: 0 });
     }
   }
 

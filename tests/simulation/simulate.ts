@@ -26,7 +26,7 @@ export interface ClusterSimResult {
   readonly containers: number;
   readonly revisions: number;
   /** The time from the last fault until the cluster reached the desired state. */
-  readonly converged_ms: number;
+  readonly convergedMs: number;
   /** A hash of the whole run, which is always the same for the same seed. */
   readonly fingerprint: string;
 }
@@ -39,7 +39,7 @@ const CHECK_MS = 5_000;
  * The longest upstream timeouts that can delay convergence: the backoff of crashing containers (5 min) and failed Jobs (6 min), and pod
  * eviction from an unreachable node (5 min 50 s).
  */
-const CONVERGE_MS_MAX = 420_000;
+const MAX_CONVERGE_MS = 420_000;
 
 /**
  * Runs a whole control plane in virtual time. All components are the real ones, while their clocks, networks and disks are
@@ -93,7 +93,7 @@ class ClusterSimulation {
     await this.advance(FAULTS_MS);
     nemesis.end();
     for (const user of users) user.stop();
-    const converged_ms = await this.converge();
+    const convergedMs = await this.converge();
     this.assertNoViolation(
       checkAcknowledged(
         written,
@@ -107,18 +107,18 @@ class ClusterSimulation {
       acknowledged: users.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0),
       containers: this.running.count,
       revisions: written.revision,
-      converged_ms,
+      convergedMs,
       fingerprint: simulator.fingerprint(),
     };
   }
 
   /** Lets time pass until nothing is left to do. @throws ViolationError if that takes too long */
   private async converge(): Promise<number> {
-    for (let waited_ms = 0; ; waited_ms += CHECK_MS) {
+    for (let waitedMs = 0; ; waitedMs += CHECK_MS) {
       await this.advance(CHECK_MS);
       const left = [...unfinished(this.written), ...this.watcher.missing(this.written)];
-      if (left.length === 0) return waited_ms;
-      if (waited_ms >= CONVERGE_MS_MAX) throw new ViolationError(`after ${waited_ms / 1000} s without faults: ${left.join("; ")}`);
+      if (left.length === 0) return waitedMs;
+      if (waitedMs >= MAX_CONVERGE_MS) throw new ViolationError(`after ${waitedMs / 1000} s without faults: ${left.join("; ")}`);
     }
   }
 
@@ -129,8 +129,8 @@ class ClusterSimulation {
     return cluster.apiServers.map(({ url }) => connect(process, { user: "admin", servers: [url] }));
   }
 
-  private advance(duration_ms: number): Promise<void> {
-    return this.simulator.run(duration_ms, () => {
+  private advance(durationMs: number): Promise<void> {
+    return this.simulator.run(durationMs, () => {
       this.assertNoViolation(this.violation);
       this.written.observe(this.cluster.members);
     });

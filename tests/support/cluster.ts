@@ -14,7 +14,7 @@ import { fastKubectl } from "./fast-kubectl.ts";
 import { keepLogs } from "./logs.ts";
 import { FLOTILLA, failure, ok, type Result, type RunOptions, run } from "./run.ts";
 
-const FOLLOW_MS_MAX = 300_000;
+const MAX_FOLLOW_MS = 300_000;
 
 /** These commands wait for the cluster, by default for two minutes. A busy host may need longer. */
 const WAITING = ["up", "start"];
@@ -49,9 +49,9 @@ export class TestCluster {
   }
 
   /** Like `useSmallDisk`, for sizes that don't fit in memory. It needs loop devices. */
-  async useSparseDisk(size_bytes: number): Promise<void> {
+  async useSparseDisk(sizeBytes: number): Promise<void> {
     const disk = new NodeDisk(join(this.home, "host.img"), this.stateDir, silentLogger);
-    await disk.create(size_bytes);
+    await disk.create(sizeBytes);
     await disk.mount();
     this.hasOwnDisk = true;
   }
@@ -175,7 +175,7 @@ export class TestCluster {
    */
   async follow(args: string[], isComplete: (printed: string) => boolean, onStart: () => unknown = () => {}): Promise<string> {
     const child = spawn(kubectl(), args, { env: { ...process.env, ...this.forKubectl }, stdio: ["ignore", "pipe", "pipe"] });
-    const timedOut = setTimeout(() => child.kill(), FOLLOW_MS_MAX);
+    const timedOut = setTimeout(() => child.kill(), MAX_FOLLOW_MS);
     let printed = "";
     let errors = "";
     child.stderr.setEncoding("utf8").on("data", (text) => (errors += text));

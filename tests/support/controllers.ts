@@ -14,7 +14,7 @@ type Component = (typeof COMPONENTS)[number];
 
 const DIST = join(ROOT, "dist");
 const INSTALL = { node: process.execPath, dist: DIST, path: process.env["PATH"] ?? "" };
-const STOP_MS_MAX = 5_000;
+const MAX_STOP_MS = 5_000;
 
 /** Paths of upstream's binaries, from KUBE_CONTROLLER_MANAGER, KUBE_SCHEDULER and KUBELET or from the PATH. */
 export const UPSTREAM = {
@@ -110,7 +110,7 @@ export class Controllers {
       this.children.map((child) => {
         if (child.exitCode !== null || child.signalCode !== null) return undefined;
         const exited = new Promise((resolve) => child.once("exit", resolve));
-        const limit = setTimeout(() => child.kill("SIGKILL"), STOP_MS_MAX);
+        const limit = setTimeout(() => child.kill("SIGKILL"), MAX_STOP_MS);
         child.kill("SIGTERM");
         return exited.finally(() => clearTimeout(limit));
       }),

@@ -4,9 +4,9 @@ import type { Result } from "./run.ts";
 
 /** The file for the logs of this test process. It is set by tools/test/scheduler.ts. */
 const FILE = process.env["FLOTILLA_TEST_LOGS"];
-const LINES_MAX = 5000;
+const MAX_LINES = 5000;
 /** Prints the tail of each flotillad, node and pod log, below its path. */
-const PRINT_LOGS = `cd "$FLOTILLA_HOME" && find */logs */nodes/*/var/log -type f -exec tail -v -n ${LINES_MAX} {} +`;
+const PRINT_LOGS = `cd "$FLOTILLA_HOME" && find */logs */nodes/*/var/log -type f -exec tail -v -n ${MAX_LINES} {} +`;
 
 /**
  * Appends a cluster's logs to the file. It never rejects, because the cluster must be deleted in any case.

@@ -19,7 +19,7 @@ export interface RunOptions {
   env?: Record<string, string>;
   stdin?: string;
   /** Only a command that hangs should ever reach this limit. */
-  timeout_ms?: number;
+  timeoutMs?: number;
   cwd?: string;
 }
 
@@ -39,7 +39,7 @@ export function run(command: string, args: string[], options: RunOptions = {}): 
     const timer = setTimeout(() => {
       timedOut = true;
       child.kill("SIGKILL");
-    }, options.timeout_ms ?? TIMEOUT_MS);
+    }, options.timeoutMs ?? TIMEOUT_MS);
     child.on("error", (error) => {
       clearTimeout(timer);
       reject(error);

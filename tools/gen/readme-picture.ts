@@ -18,7 +18,7 @@ const HIDE_SPEED =
 const SHOWN_MS = { view: 2500, step: 1100 };
 
 /** @param capture adds a frame to the picture */
-async function record(page: Page, capture: (shown_ms: number) => Promise<void>): Promise<void> {
+async function record(page: Page, capture: (shownMs: number) => Promise<void>): Promise<void> {
   const button = (name: string) => page.getByRole("button", { name, exact: true });
   const healthy = page.getByRole("heading", { name: /3\/3 members healthy/ });
   await healthy.waitFor();
@@ -47,10 +47,10 @@ try {
   page.setDefaultTimeout(TIMEOUT_MS);
   await loadPage(page, url);
   await page.evaluate(HIDE_SPEED);
-  await record(page, async (shown_ms) => {
+  await record(page, async (shownMs) => {
     const path = join(dir, `${frames.length}.png`);
     await page.screenshot({ path });
-    frames.push("-delay", String(shown_ms / 10), path);
+    frames.push("-delay", String(shownMs / 10), path);
   });
   run("convert", [...frames, "+dither", "+remap", "-layers", "Optimize", "-loop", "0", OUTPUT]);
   console.log(`Wrote ${OUTPUT}`);

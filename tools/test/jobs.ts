@@ -68,7 +68,7 @@ const chunks = (list: string[], size: number) =>
   Array.from({ length: Math.ceil(list.length / size) }, (_, i) => list.slice(i * size, (i + 1) * size));
 
 /** The timeout of each test file. Simulations may have to wait for a CPU for a long time. */
-const TIMEOUTS_S = { default: 1200, e2e: 1800, simulation: 3600, vm: 10_800, databases: 3600 };
+const TIMEOUTS_SECONDS = { default: 1200, e2e: 1800, simulation: 3600, vm: 10_800, databases: 3600 };
 /** These have the largest clusters. They take longest, so they start first. */
 const LARGE = [
   "tests/e2e/cluster/docker-cluster.test.ts",
@@ -79,9 +79,9 @@ const LARGE = [
 const NO_CLUSTER = /^tests\/(e2e\/cluster\/etcd-|(e2e\/(browsers|envtest)|packaging\/(image|packages))\/smoke)/;
 
 function timeoutOf(file: string): number {
-  if (file.startsWith(`${directoryOf("vm")}/`)) return TIMEOUTS_S.vm;
-  if (file.startsWith(`${directoryOf("databases")}/`)) return TIMEOUTS_S.databases * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
-  return TIMEOUTS_S.e2e;
+  if (file.startsWith(`${directoryOf("vm")}/`)) return TIMEOUTS_SECONDS.vm;
+  if (file.startsWith(`${directoryOf("databases")}/`)) return TIMEOUTS_SECONDS.databases * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
+  return TIMEOUTS_SECONDS.e2e;
 }
 
 /** Returns the jobs for the test files of a stage, in the order in which they should start. */
@@ -91,13 +91,14 @@ export function jobsOf(stage: string, files: string[]): Job[] {
     return sorted.map((file) => ({
       stage,
       files: [file],
-      timeout_s: timeoutOf(file),
+      timeoutSeconds: timeoutOf(file),
       kind: NO_CLUSTER.test(file) ? "default" : "cluster",
     }));
   }
   return groupFiles(files).map((group) => {
-    if (group.every((file) => SIMULATION.test(file))) return { stage, files: group, timeout_s: TIMEOUTS_S.simulation, kind: "simulation" };
+    if (group.every((file) => SIMULATION.test(file)))
+      return { stage, files: group, timeoutSeconds: TIMEOUTS_SECONDS.simulation, kind: "simulation" };
     const kind = group.some((file) => BROWSER_FILES.includes(file)) ? "browser" : "default";
-    return { stage, files: group, timeout_s: TIMEOUTS_S.default, kind };
+    return { stage, files: group, timeoutSeconds: TIMEOUTS_SECONDS.default, kind };
   });
 }

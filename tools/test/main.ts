@@ -122,28 +122,28 @@ function selectTests(all: TestFiles, paths: string[], changed: boolean): TestFil
 
 const failedStages: string[] = [];
 
-function reportStage(stage: string, passed: boolean, duration_ms: number): void {
+function reportStage(stage: string, passed: boolean, durationMs: number): void {
   if (!passed) failedStages.push(stage);
-  console.log(`--- ${stage}: ${passed ? "ok" : "FAILED"} in ${(duration_ms / 1000).toFixed(1)} s`);
+  console.log(`--- ${stage}: ${passed ? "ok" : "FAILED"} in ${(durationMs / 1000).toFixed(1)} s`);
 }
 
 /** Starts a check in the background. Returns a function that waits for it and reports its result. */
 function startCheck(stage: string): () => Promise<void> {
-  const start_ms = Date.now();
+  const startMs = Date.now();
   const child = spawn(process.execPath, CHECKS[stage] ?? [], { cwd: ROOT, stdio: ["ignore", "pipe", "pipe"] });
   const output: Buffer[] = [];
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => output.push(data));
-  const duration = once(child, "close").then(() => Date.now() - start_ms);
+  const duration = once(child, "close").then(() => Date.now() - startMs);
   return async () => {
-    const duration_ms = await duration;
+    const durationMs = await duration;
     log(stage);
     process.stdout.write(Buffer.concat(output));
-    reportStage(stage, child.exitCode === 0, duration_ms);
+    reportStage(stage, child.exitCode === 0, durationMs);
   };
 }
 
 /** Returns the CPU time that the whole host has used since it booted. */
-const hostCpuTime_s = () => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
+const hostCpuTimeSeconds = () => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
 
 /** Runs the tests of all stages in parallel: cluster tests mostly wait, and the others use the CPUs meanwhile. */
 async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[]> {
@@ -155,21 +155,21 @@ async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[
     // Tests start the bundled components, which is several times as fast as loading their sources.
     ...(isBuilt && { FLOTILLA_TEST_BUILT: "1" }),
   };
-  const start_ms = Date.now();
-  const cpuAtStart_s = hostCpuTime_s();
+  const startMs = Date.now();
+  const cpuAtStartSeconds = hostCpuTimeSeconds();
   const jobs = [...tests].flatMap(([stage, files]) => jobsOf(stage, files));
-  const finished: { stage: string; results: Result[]; elapsed_ms: number }[] = [];
-  await runJobs(jobs, env, ({ stage }, results) => finished.push({ stage, results, elapsed_ms: Date.now() - start_ms }));
+  const finished: { stage: string; results: Result[]; elapsedMs: number }[] = [];
+  await runJobs(jobs, env, ({ stage }, results) => finished.push({ stage, results, elapsedMs: Date.now() - startMs }));
   for (const stage of tests.keys()) {
     const ofStage = finished.filter((job) => job.stage === stage);
     const passed = ofStage.every(({ results }) => results.every(({ outcome }) => outcome !== "failed"));
-    reportStage(stage, passed, ofStage.at(-1)?.elapsed_ms ?? 0);
+    reportStage(stage, passed, ofStage.at(-1)?.elapsedMs ?? 0);
   }
   const results = finished.flatMap((job) => job.results);
-  const available_s = ((Date.now() - start_ms) / 1000) * availableParallelism();
-  const used_s = hostCpuTime_s() - cpuAtStart_s;
-  console.log(`During the tests, the CPUs were busy for ${used_s.toFixed(0)} of ${available_s.toFixed(0)} s:`);
-  console.log(cpuBreakdown(results, used_s));
+  const availableSeconds = ((Date.now() - startMs) / 1000) * availableParallelism();
+  const usedSeconds = hostCpuTimeSeconds() - cpuAtStartSeconds;
+  console.log(`During the tests, the CPUs were busy for ${usedSeconds.toFixed(0)} of ${availableSeconds.toFixed(0)} s:`);
+  console.log(cpuBreakdown(results, usedSeconds));
   return results;
 }
 
@@ -182,7 +182,7 @@ async function main(args: string[]): Promise<number> {
   if (args[0] === "--labs") return testLabs(args.slice(1), log);
   if (args[0] === "--drills") return testDrills(args.slice(1));
 
-  const start_ms = Date.now();
+  const startMs = Date.now();
   const { checks, tests } = planRun(args);
   const pendingChecks = checks.map(startCheck);
   const stopDocker = await prepareHost([...tests.values()].flat(), log);
@@ -190,7 +190,7 @@ async function main(args: string[]): Promise<number> {
   const results = tests.size > 0 ? await runTests(tests, checks.includes("build") && !failedStages.includes("build")) : [];
   await stopDocker?.();
   const verdict = failedStages.length > 0 ? `failed: ${failedStages.join(", ")}` : "all stages passed";
-  console.log(`\n${verdict} in ${((Date.now() - start_ms) / 1000).toFixed(0)} s`);
+  console.log(`\n${verdict} in ${((Date.now() - startMs) / 1000).toFixed(0)} s`);
   console.log(summary(results));
   return failedStages.length > 0 ? 1 : 0;
 }

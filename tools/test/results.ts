@@ -17,11 +17,11 @@ export interface Result {
   reason?: string;
   error?: string;
   /** The wall time of the whole file. */
-  duration_ms?: number;
+  durationMs?: number;
   /** The CPU time of the file's tests, including their child processes. */
-  cpu_s?: number;
+  cpuSeconds?: number;
   /** The CPU time that the process used before its first test. */
-  loadCpu_s?: number;
+  loadCpuSeconds?: number;
   /** The path of a cluster's logs, which are kept if a test has failed. */
   logs?: string;
   complete?: true;
@@ -45,7 +45,7 @@ const SUITE_FAILURES: unknown[] = ["hookFailed", "testCodeFailure", "testTimeout
 export const COMPLETE = `{"complete":true}\n`;
 
 /** Returns the CPU time of a process and its reaped children, or 0 if the process has exited or there is no /proc. */
-export function cpuTime_s(pid: number | "self" = "self"): number {
+export function cpuTimeSeconds(pid: number | "self" = "self"): number {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     const fields = stat.slice(stat.lastIndexOf(") ") + 2).split(" ");
@@ -56,11 +56,11 @@ export function cpuTime_s(pid: number | "self" = "self"): number {
 }
 
 /** The CPU time of this process at the start of each test file. Files run sequentially. */
-const cpuAtStart_s = new Map<string, number>();
+const cpuAtStartSeconds = new Map<string, number>();
 
 /** Records that the tests of a file are starting. */
 export function recordStart(file: string): void {
-  cpuAtStart_s.set(file, cpuTime_s());
+  cpuAtStartSeconds.set(file, cpuTimeSeconds());
 }
 
 const toLine = (result: Result) => `${JSON.stringify(result)}\n`;
@@ -74,19 +74,19 @@ export async function* jsonReporter(events: AsyncIterable<TestEvent>): AsyncGene
     else if (event.type === "test:pass" || event.type === "test:fail") yield toLine({ file, ...resultOf(event) });
   }
   await sleep(REAP_DELAY_MS);
-  let end_s = cpuTime_s();
-  for (const [each, start_s] of [...cpuAtStart_s].toReversed()) {
-    yield toLine({ file: each, cpu_s: end_s - start_s });
-    end_s = start_s;
+  let endSeconds = cpuTimeSeconds();
+  for (const [each, startSeconds] of [...cpuAtStartSeconds].toReversed()) {
+    yield toLine({ file: each, cpuSeconds: endSeconds - startSeconds });
+    endSeconds = startSeconds;
   }
-  yield toLine({ file, loadCpu_s: end_s });
+  yield toLine({ file, loadCpuSeconds: endSeconds });
 }
 
 function resultOf(event: Extract<TestEvent, { type: "test:pass" | "test:fail" }>): Result {
   const { file, name, nesting, skip, details } = event.data;
   const failure = event.type === "test:fail" ? event.data.details.error : undefined;
   const result: Result = {};
-  if (nesting === 0) result.duration_ms = details.duration_ms;
+  if (nesting === 0) result.durationMs = details.duration_ms;
   if (nesting === 1) result.finished = name;
   // A suite only counts if it was skipped as a whole, because its tests aren't reported then, or if loading it or a hook failed.
   const isOwnFailure = failure !== undefined && "failureType" in failure && SUITE_FAILURES.includes(failure.failureType);
@@ -136,33 +136,33 @@ export function summary(results: Result[]): string {
 
 /**
  * Breaks down CPU time by category, one per line.
- * @param total_s the CPU time of the whole host during the run
+ * @param totalSeconds the CPU time of the whole host during the run
  */
-export function cpuBreakdown(results: Result[], total_s: number): string {
+export function cpuBreakdown(results: Result[], totalSeconds: number): string {
   const categories = ["loading modules", ...CATEGORIES.map(([name]) => name), "other tests"];
   const sums = new Map(categories.map((name) => [name, 0]));
-  const add = (category: string, cpu_s: number) => sums.set(category, (sums.get(category) ?? 0) + cpu_s);
-  for (const { file = "", loadCpu_s = 0, cpu_s = 0 } of results) {
-    add("loading modules", loadCpu_s);
-    add(CATEGORIES.find(([, pattern]) => pattern.test(relative(process.cwd(), file)))?.[0] ?? "other tests", cpu_s);
+  const add = (category: string, cpuSeconds: number) => sums.set(category, (sums.get(category) ?? 0) + cpuSeconds);
+  for (const { file = "", loadCpuSeconds = 0, cpuSeconds = 0 } of results) {
+    add("loading modules", loadCpuSeconds);
+    add(CATEGORIES.find(([, pattern]) => pattern.test(relative(process.cwd(), file)))?.[0] ?? "other tests", cpuSeconds);
   }
-  const attributed_s = [...sums.values()].reduce((sum, cpu_s) => sum + cpu_s, 0);
-  sums.set("clusters, containers and all other processes", Math.max(0, total_s - attributed_s));
-  return [...sums].map(([category, cpu_s]) => `${cpu_s.toFixed(0).padStart(6)} s ${category}`).join("\n");
+  const attributedSeconds = [...sums.values()].reduce((sum, cpuSeconds) => sum + cpuSeconds, 0);
+  sums.set("clusters, containers and all other processes", Math.max(0, totalSeconds - attributedSeconds));
+  return [...sums].map(([category, cpuSeconds]) => `${cpuSeconds.toFixed(0).padStart(6)} s ${category}`).join("\n");
 }
 
 function mostExpensiveFiles(results: Result[]): string[] {
-  const files = new Map<string, { duration_ms: number; cpu_s: number }>();
-  for (const { file = "", duration_ms = 0, cpu_s = 0 } of results) {
-    const sum = files.get(file) ?? { duration_ms: 0, cpu_s: 0 };
-    files.set(file, { duration_ms: sum.duration_ms + duration_ms, cpu_s: sum.cpu_s + cpu_s });
+  const files = new Map<string, { durationMs: number; cpuSeconds: number }>();
+  for (const { file = "", durationMs = 0, cpuSeconds = 0 } of results) {
+    const sum = files.get(file) ?? { durationMs: 0, cpuSeconds: 0 };
+    files.set(file, { durationMs: sum.durationMs + durationMs, cpuSeconds: sum.cpuSeconds + cpuSeconds });
   }
   return [...files]
-    .filter(([, { duration_ms }]) => duration_ms > 0)
-    .sort(([, a], [, b]) => b.cpu_s - a.cpu_s)
+    .filter(([, { durationMs }]) => durationMs > 0)
+    .sort(([, a], [, b]) => b.cpuSeconds - a.cpuSeconds)
     .slice(0, TOP_FILES)
     .map(
-      ([file, { duration_ms, cpu_s }]) =>
-        `${cpu_s.toFixed(0)} s of CPU time for ${relative(process.cwd(), file)}, which took ${(duration_ms / 1000).toFixed(0)} s`,
+      ([file, { durationMs, cpuSeconds }]) =>
+        `${cpuSeconds.toFixed(0)} s of CPU time for ${relative(process.cwd(), file)}, which took ${(durationMs / 1000).toFixed(0)} s`,
     );
 }

@@ -10,7 +10,7 @@ const directory = mkdtempSync(join(tmpdir(), "flotilla-runner-"));
 after(() => rmSync(directory, { recursive: true }));
 
 /** How long a test file may take, in seconds. */
-let timeout_s = 60;
+let timeoutSeconds = 60;
 
 /** Runs test files as `npm test` does. Returns the outcome of each test, with the error of those that failed. */
 async function outcomes(...sources: string[]): Promise<string[]> {
@@ -26,7 +26,7 @@ async function outcomes(...sources: string[]): Promise<string[]> {
     "--results",
     results,
     "--timeout",
-    String(timeout_s),
+    String(timeoutSeconds),
     "--",
     ...files,
   ]);
@@ -81,9 +81,9 @@ test("a test that hangs times out with its file, and the next file runs", async 
     const timer = setInterval(() => {}, 1000);
     signal.addEventListener("abort", () => clearInterval(timer));
   }));`;
-  timeout_s = 5;
+  timeoutSeconds = 5;
   const [hung, file, ...others] = await outcomes(hangs, 'test("good", () => {});');
-  timeout_s = 60;
+  timeoutSeconds = 60;
   assert.match(hung ?? "", /^failed: hangs/);
   assert.match(file ?? "", /^failed: .*some.test.mjs .*timed out after 5000ms/);
   assert.deepEqual(others, ["passed: good"]);
@@ -98,9 +98,9 @@ test("a test that exits its process counts as failed, and its file is named", as
 });
 
 test("CPU time is summed by category, and the remainder is attributed to clusters", () => {
-  const used = (file: string, loadCpu_s: number, cpu_s: number) => [
-    { file: join(process.cwd(), file), loadCpu_s },
-    { file: join(process.cwd(), file), cpu_s },
+  const used = (file: string, loadCpuSeconds: number, cpuSeconds: number) => [
+    { file: join(process.cwd(), file), loadCpuSeconds },
+    { file: join(process.cwd(), file), cpuSeconds },
   ];
   const results = [
     ...used("services/etcd/src/simulation/bugs.test.ts", 1, 20),

@@ -14,13 +14,13 @@ const GRACE_PERIOD_MS = 60_000;
 const { values } = parseArgs({ options: { results: { type: "string" }, timeout: { type: "string" } }, allowPositionals: true });
 if (!values.results || !values.timeout) exitWithUsage("--results and --timeout are required");
 
-const timeout_ms = Number(values.timeout) * 1000;
-const events = run({ files: [join(import.meta.dirname, "load-files.ts")], isolation: "none", timeout: timeout_ms });
+const timeoutMs = Number(values.timeout) * 1000;
+const events = run({ files: [join(import.meta.dirname, "load-files.ts")], isolation: "none", timeout: timeoutMs });
 // A leaked socket or timer would keep this process alive forever.
 const watchdog = setTimeout(() => {
   console.error(`✖ tests leaked resources: ${process.getActiveResourcesInfo().join(", ")}`);
   process.exit(1);
-}, timeout_ms + GRACE_PERIOD_MS).unref();
+}, timeoutMs + GRACE_PERIOD_MS).unref();
 events.on("test:summary", ({ success }) => {
   if (!success) process.exitCode = 1;
 });

@@ -6,14 +6,14 @@ import { availableParallelism, cpus, getPriority, setPriority, tmpdir } from "no
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ROOT } from "../lib/repository.ts";
-import { cpuTime_s, type Result, readResults } from "./results.ts";
+import { cpuTimeSeconds, type Result, readResults } from "./results.ts";
 
 /** Test files that run in one process. */
 export interface Job {
   stage: string;
   files: string[];
   /** The timeout of each file. */
-  timeout_s: number;
+  timeoutSeconds: number;
   /**
    * A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU time that nothing else wants. A "browser"
    * job waits for all clusters: Chromium has its own session, so it ignores niceness, and would slow them down.
@@ -45,11 +45,11 @@ const SEMI_SPACE_MB = 32;
 
 /** @param streamOutput whether to print output immediately. Otherwise it is buffered, so that parallel processes don't interleave */
 function start(job: Job, env: NodeJS.ProcessEnv, streamOutput: boolean): { child: ChildProcess; results: Promise<Result[]> } {
-  const { files, timeout_s, kind } = job;
+  const { files, timeoutSeconds, kind } = job;
   const directory = mkdtempSync(join(tmpdir(), "flotilla-results-"));
   const resultsFile = join(directory, "results.jsonl");
   const logs = join(directory, "clusters.log"); // see tests/support/logs.ts
-  const flags = ["--results", resultsFile, "--timeout", String(timeout_s)];
+  const flags = ["--results", resultsFile, "--timeout", String(timeoutSeconds)];
   const args = [`--max-semi-space-size=${SEMI_SPACE_MB}`, "tools/test/run-files.ts", ...flags, "--", ...files];
   const isSimulation = kind === "simulation";
   const child = spawn(isSimulation ? "sh" : process.execPath, isSimulation ? [...LOWEST_PRIORITY, process.execPath, ...args] : args, {
@@ -80,16 +80,16 @@ function start(job: Job, env: NodeJS.ProcessEnv, streamOutput: boolean): { child
 /** Returns a function that measures how many CPUs were idle, or ran only simulations, since its last call. */
 function idleMeter(simulationPids: () => number[]): () => number {
   const sample = () => ({
-    idle_ms: cpus().reduce((sum, { times }) => sum + times.idle, 0),
-    simulations_ms: simulationPids().reduce((sum, pid) => sum + cpuTime_s(pid) * 1000, 0),
-    time_ms: performance.now(),
+    idleMs: cpus().reduce((sum, { times }) => sum + times.idle, 0),
+    simulationsMs: simulationPids().reduce((sum, pid) => sum + cpuTimeSeconds(pid) * 1000, 0),
+    timeMs: performance.now(),
   });
   let previous = sample();
   return () => {
     const current = sample();
     // The sum drops when a simulation exits.
-    const available_ms = current.idle_ms - previous.idle_ms + Math.max(0, current.simulations_ms - previous.simulations_ms);
-    const idleCpus = available_ms / (current.time_ms - previous.time_ms);
+    const availableMs = current.idleMs - previous.idleMs + Math.max(0, current.simulationsMs - previous.simulationsMs);
+    const idleCpus = availableMs / (current.timeMs - previous.timeMs);
     previous = current;
     return idleCpus;
   };

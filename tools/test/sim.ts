@@ -56,9 +56,9 @@ async function etcdSimulation(): Promise<Simulation> {
 async function clusterSimulation(): Promise<Simulation> {
   const { simulateCluster } = await import("../../tests/simulation/simulate.ts");
   return async (seed, print) => {
-    const { acknowledged, containers, revisions, converged_ms, fingerprint } = await simulateCluster({ seed, print });
+    const { acknowledged, containers, revisions, convergedMs, fingerprint } = await simulateCluster({ seed, print });
     const work = `${acknowledged} writes acknowledged, ${containers} containers started, ${revisions} revisions`;
-    return `${work}; converged ${converged_ms / 1000} s after the last fault; run ${fingerprint}`;
+    return `${work}; converged ${convergedMs / 1000} s after the last fault; run ${fingerprint}`;
   };
 }
 
@@ -78,13 +78,13 @@ async function runScenario(link: string): Promise<void> {
   const { openCluster } = await import("../../learn/playground/src/dashboard/open.ts");
   const scenario = await readScenario(decodeURIComponent(link.replace(/^.*#scenario=/s, "")));
   const seed = values.seed === undefined ? (scenario.seed ?? 1) : integerFlag("seed");
-  const { simulator, states, scenarioDone } = openCluster({ scenario: { ...scenario, seed }, seed, now_ms: 0, speed: () => 1 });
+  const { simulator, states, scenarioDone } = openCluster({ scenario: { ...scenario, seed }, seed, nowMs: 0, speed: () => 1 });
   scenarioDone.catch((error: unknown) => {
     console.error(messageOf(error));
     process.exitCode = 1;
   });
   console.log(`seed ${seed}`);
-  for (let printed = 0; simulator.now_ms < integerFlag("seconds") * 1000; printed = states.length) {
+  for (let printed = 0; simulator.nowMs < integerFlag("seconds") * 1000; printed = states.length) {
     await simulator.run(1000, () => {});
     for (const state of states.slice(printed)) console.log(state);
   }
@@ -113,10 +113,10 @@ async function runAsChild(from: number, seeds: number, stride: number): Promise<
 }
 
 async function runInParallel(from: number, seeds: number, jobs: number): Promise<void> {
-  const start_ms = performance.now();
+  const startMs = performance.now();
   let done = 0;
   const failed: number[] = [];
-  const progress = () => `${done} of ${seeds} seeds in ${((performance.now() - start_ms) / 1000).toFixed(0)} s, ${failed.length} failed`;
+  const progress = () => `${done} of ${seeds} seeds in ${((performance.now() - startMs) / 1000).toFixed(0)} s, ${failed.length} failed`;
   const timer = setInterval(() => console.log(progress()), 30_000);
   const children = Array.from({ length: Math.min(jobs, seeds) }, (_, i) => {
     const share = Math.floor(seeds / jobs) + (i < seeds % jobs ? 1 : 0);

@@ -7,23 +7,23 @@ export class Recording {
   readonly streams: WatchStream[] = [];
   private readonly clock: Pick<Clock, "monotonic">;
   /** When the recording began, on the monotonic clock. */
-  readonly from_ms: number;
+  readonly fromMs: number;
 
   constructor(clock: Pick<Clock, "monotonic">) {
     this.clock = clock;
-    this.from_ms = clock.monotonic();
+    this.fromMs = clock.monotonic();
   }
 
-  now_ms(): number {
-    return this.clock.monotonic() - this.from_ms;
+  nowMs(): number {
+    return this.clock.monotonic() - this.fromMs;
   }
 
   /** Runs and records one operation. @throws the error of `run`. It is unknown then whether the operation took effect */
   async operate(client: string, input: KvInput, run: () => Promise<KvOutput>): Promise<KvOutput> {
-    const call = this.now_ms();
+    const call = this.nowMs();
     try {
       const output = await run();
-      this.operations.push({ client, call, return: this.now_ms(), input, output });
+      this.operations.push({ client, call, return: this.nowMs(), input, output });
       return output;
     } catch (error) {
       this.operations.push({ client, call, return: Number.POSITIVE_INFINITY, input, output: undefined });

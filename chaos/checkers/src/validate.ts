@@ -9,9 +9,9 @@ import { checkWatch, mergeHistory, type WatchStream } from "./checks/watches.ts"
 export interface ShortHistory {
   operations: {
     client: string;
-    call_ms: number;
+    callMs: number;
     /** Missing if there was no response. */
-    return_ms?: number;
+    returnMs?: number;
     text: string;
     stuck: boolean;
   }[];
@@ -46,8 +46,8 @@ export function validateHistory(operations: readonly Operation<KvInput, KvOutput
   const short = shorten(result.partition);
   const shown = short.operations.map((operation) => ({
     client: String(operation.client),
-    call_ms: operation.call,
-    ...(Number.isFinite(operation.return) ? { return_ms: operation.return } : {}),
+    callMs: operation.call,
+    ...(Number.isFinite(operation.return) ? { returnMs: operation.return } : {}),
     text: kvModel.describe(operation.input, operation.output),
     stuck: operation === short.stuck,
   }));

@@ -24,7 +24,7 @@ export interface HttpConfig {
 /** A server or proxy sends these before a request has had an effect. A 5xx or a timeout can also come afterward. */
 const REJECTED = new Set([400, 401, 403, 404, 405, 415, 422, 429]);
 const MISMATCH = new Set([409, 412]);
-const BODY_BYTES_MAX = 8 * 1024 * 1024;
+const MAX_BODY_BYTES = 8 * 1024 * 1024;
 const EXCERPT_LENGTH = 100;
 
 export const connectHttp: Connect<HttpConfig> = async (config, { model, first, signal }) => {
@@ -42,7 +42,7 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
       const fill = (text: string) => expand(text, { KEY: key, VALUE: written, EXPECTED: expected });
       const headers = Object.fromEntries(Object.entries({ host, ...config.headers }).map(([name, value]) => [name, fill(value)]));
       const body = template.body === undefined ? {} : { body: Buffer.from(fill(template.body)) };
-      const request = { method: template.method, path: fill(template.path), headers, ...body, timeout_ms: 0 };
+      const request = { method: template.method, path: fill(template.path), headers, ...body, timeoutMs: 0 };
       const response = await transport.request(request).catch((error) => {
         throw hasErrorCode(error, "ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN") ? new RejectedError(error.message, { cause: error }) : error;
       });
@@ -59,10 +59,10 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
 
 async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
   const chunks: Uint8Array[] = [];
-  let size_bytes = 0;
+  let sizeBytes = 0;
   for await (const chunk of body) {
-    size_bytes += chunk.length;
-    if (size_bytes > BODY_BYTES_MAX) throw new Error(`the response is larger than ${BODY_BYTES_MAX} bytes`);
+    sizeBytes += chunk.length;
+    if (sizeBytes > MAX_BODY_BYTES) throw new Error(`the response is larger than ${MAX_BODY_BYTES} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();

@@ -12,16 +12,16 @@ interface Settings {
   config: never;
   model: ModelName;
   singlePrimary: boolean;
-  timeout_ms: number;
+  timeoutMs: number;
 }
 
 const withVariables = (_key: string, value: unknown) => (typeof value === "string" ? expand(value, process.env) : value);
-const { client, config, model, singlePrimary, timeout_ms }: Settings = JSON.parse(process.argv[2] ?? "", withVariables);
+const { client, config, model, singlePrimary, timeoutMs }: Settings = JSON.parse(process.argv[2] ?? "", withVariables);
 const connect = await CLIENTS[client]();
 const context = { model, singlePrimary, client: Number(process.env["FLOTILLA_CLIENT"] ?? 0) };
 await serve(createInterface({ input: process.stdin }), {
   clock: systemClock,
-  timeout_ms,
+  timeoutMs,
   connect: (first, signal) => connect(config, { ...context, first, signal }),
   print: (line) => void process.stdout.write(`${line}\n`),
 });

@@ -20,7 +20,7 @@ async function completions(invocations: object[], connect: ServeDeps["connect"],
     assert.equal(index, printed.length);
     printed.push(completion);
   };
-  await serve(Readable.from(lines), { clock, timeout_ms: 1000, connect, print });
+  await serve(Readable.from(lines), { clock, timeoutMs: 1000, connect, print });
   return printed;
 }
 

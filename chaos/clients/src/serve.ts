@@ -7,13 +7,13 @@ const FINAL_READ_EXTRA_MS = 7000;
 
 export interface ServeDeps {
   clock: Clock;
-  timeout_ms: number;
+  timeoutMs: number;
   connect: (first: Request, signal: AbortSignal) => Promise<Connection>;
   print: (line: string) => void;
 }
 
 /** Performs the invocations one after another, and prints their completions. After an error, it reconnects for the next one. */
-export async function serve(lines: AsyncIterable<string>, { clock, timeout_ms, connect, print }: ServeDeps): Promise<void> {
+export async function serve(lines: AsyncIterable<string>, { clock, timeoutMs, connect, print }: ServeDeps): Promise<void> {
   let connection: Connection | undefined;
   let lifetime = new AbortController();
   let replica: string | undefined;
@@ -26,11 +26,11 @@ export async function serve(lines: AsyncIterable<string>, { clock, timeout_ms, c
   for await (const line of lines) {
     const { index, ...invocation }: Request & { index: number } = JSON.parse(line);
     const complete = (type: Outcome, fields: object) => print(JSON.stringify({ type, index, ...fields }));
-    const limit_ms = timeout_ms + (invocation.final ? FINAL_READ_EXTRA_MS : 0);
-    const deadline_ms = clock.monotonic() + limit_ms;
+    const limitMs = timeoutMs + (invocation.final ? FINAL_READ_EXTRA_MS : 0);
+    const deadlineMs = clock.monotonic() + limitMs;
     const withDeadline = <T>(promise: Promise<T>, what: string) =>
-      raceTimeout(clock, deadline_ms - clock.monotonic(), promise, () => {
-        throw new Error(`no ${what} within ${limit_ms} ms`);
+      raceTimeout(clock, deadlineMs - clock.monotonic(), promise, () => {
+        throw new Error(`no ${what} within ${limitMs} ms`);
       });
 
     if (connection && invocation.replica !== replica) disconnect();

@@ -87,7 +87,7 @@ export function connectCluster(
     namespace: string,
     pod: string,
     query: Record<string, string>,
-    limits: { timeout_ms: number; signal?: AbortSignal },
+    limits: { timeoutMs: number; signal?: AbortSignal },
   ) => {
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/log?${new URLSearchParams(query)}`;
     const { status, body } = await logs.request({ method: "GET", path, headers: {}, ...limits });
@@ -95,13 +95,13 @@ export function connectCluster(
     return body;
   };
   const readLog: RequestDeps["readLog"] = async (namespace, pod, container) =>
-    textOf(await openLog(namespace, pod, { container }, { timeout_ms: LOG_TIMEOUT_MS }));
+    textOf(await openLog(namespace, pod, { container }, { timeoutMs: LOG_TIMEOUT_MS }));
   const streamLog: RequestDeps["streamLog"] = ({ namespace, pod, container, previous, follow, sinceTime }, signal) =>
     openLog(
       namespace,
       pod,
       { container, previous: `${previous}`, follow: `${follow}`, sinceTime, timestamps: "true" },
-      { timeout_ms: 0, signal },
+      { timeoutMs: 0, signal },
     );
   return {
     api,

@@ -122,7 +122,7 @@ users: [{name: a, user: {}}]`,
   );
   const install = { node: "", dist: join(dir, "dist"), path: "" };
   const config = { kubeconfig, controlSocket: join(dir, "none"), reports: dir, running: dir, runs: 1, seed: 1, env: {}, install };
-  const search = { file, output: join(dir, "found.yaml"), duration_ms: 1, isVerbose: false, command: "" };
+  const search = { file, output: join(dir, "found.yaml"), durationMs: 1, isVerbose: false, command: "" };
 
   for (const create of [createChaos, createExplorer]) {
     let printed = "";

@@ -166,7 +166,7 @@ await runMain(
     const search = {
       file: flags.explore,
       output: flags.output,
-      duration_ms: durationToMs(flags.for),
+      durationMs: durationToMs(flags.for),
       isVerbose: flags.verbose,
       command: flags.command,
     };

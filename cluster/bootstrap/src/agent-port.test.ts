@@ -15,12 +15,12 @@ const deps = { clock: systemClock, random: systemRandom };
 
 test("an agent's port only admits the API server's client certificate of its own cluster", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-agent-port-"));
-  const env = { now_ms: systemClock.now(), random: systemRandom };
+  const env = { nowMs: systemClock.now(), random: systemRandom };
   const ca = createCa("kubernetes", env);
   writeFileSync(join(dir, "ca.crt"), ca.cert);
   const agent = createServer((socket) => socket.end("hello"));
   await listenUnix(agent, join(dir, "agent.sock"));
-  const port = agentPortServer(deps, { socket: join(dir, "agent.sock"), pki: dir, handshakeTimeout_ms: 600_000 }).listen(0, "127.0.0.1");
+  const port = agentPortServer(deps, { socket: join(dir, "agent.sock"), pki: dir, handshakeTimeoutMs: 600_000 }).listen(0, "127.0.0.1");
   await once(port, "listening");
   const tunnel = agentTunnel(`127.0.0.1:${(port.address() as AddressInfo).port}`, dir);
   await listenUnix(tunnel, join(dir, "tunnel.sock"));
@@ -49,8 +49,8 @@ test("an agent's port only admits the API server's client certificate of its own
 
 test("a client that never starts the TLS handshake is disconnected, so that it can't occupy the port", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-agent-port-"));
-  writeFileSync(join(dir, "ca.crt"), createCa("kubernetes", { now_ms: systemClock.now(), random: systemRandom }).cert);
-  const port = agentPortServer(deps, { pki: dir, handshakeTimeout_ms: 20 }).listen(0, "127.0.0.1");
+  writeFileSync(join(dir, "ca.crt"), createCa("kubernetes", { nowMs: systemClock.now(), random: systemRandom }).cert);
+  const port = agentPortServer(deps, { pki: dir, handshakeTimeoutMs: 20 }).listen(0, "127.0.0.1");
   await once(port, "listening");
   const silent = connect((port.address() as AddressInfo).port, "127.0.0.1");
   t.after(() => {

@@ -16,18 +16,18 @@ export const AGENT_SOCKET = "/run/flotilla/agent.sock";
 
 const CLIENT = "kube-apiserver-kubelet-client";
 const HANDSHAKE_TIMEOUT_MS = 10_000;
-const CONNECTIONS_MAX = 256;
+const MAX_CONNECTIONS = 256;
 /** A host that loses power doesn't close its connections. */
 const KEEPALIVE = { keepAlive: true, keepAliveInitialDelay: 15_000, noDelay: true };
 
 /** Creates the server that forwards the connections of control plane hosts to an agent's socket. `pki` is the directory with ca.crt. */
 export function agentPortServer(
   { clock, random }: Pick<BaseDeps, "clock" | "random">,
-  { socket = AGENT_SOCKET, pki = PKI, handshakeTimeout_ms = HANDSHAKE_TIMEOUT_MS } = {},
+  { socket = AGENT_SOCKET, pki = PKI, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS } = {},
 ): Server {
-  const identity = createCa("flotilla-node-agent", { now_ms: clock.now(), random });
+  const identity = createCa("flotilla-node-agent", { nowMs: clock.now(), random });
   const tls = { ...identity, ca: readFileSync(join(pki, "ca.crt")), requestCert: true, rejectUnauthorized: true };
-  const server = createTlsServer({ ...tls, ...KEEPALIVE, handshakeTimeout: handshakeTimeout_ms }, (client) => {
+  const server = createTlsServer({ ...tls, ...KEEPALIVE, handshakeTimeout: handshakeTimeoutMs }, (client) => {
     client.on("error", () => client.destroy());
     // The same CA has signed the certificates of all users and nodes.
     if (client.getPeerCertificate().subject?.CN === CLIENT) joinSockets(client, connect(socket));
@@ -35,7 +35,7 @@ export function agentPortServer(
   });
   // Node.js only reports a handshake timeout. The connection would keep its slot forever.
   server.on("tlsClientError", (_error, client) => client.destroy());
-  new ConnectionLimiter(server, undefined, { unauthenticated_max: CONNECTIONS_MAX });
+  new ConnectionLimiter(server, undefined, { maxUnauthenticated: MAX_CONNECTIONS });
   return server;
 }
 

@@ -43,17 +43,17 @@ test("the kubelet's flags are read from kubeadm's file, even after an edit", () 
 });
 
 test("tokens are listed as kubeadm does", () => {
-  const now_ms = Date.UTC(2026, 0, 1);
+  const nowMs = Date.UTC(2026, 0, 1);
   const token = { id: "abcdef", secret: "0123456789abcdef" };
-  const expiring = tokenSecret({ token, ttl_ms: 86_399_000 }, now_ms);
-  const forever = tokenSecret({ token, ttl_ms: 0, description: "mine", usages: ["signing"], groups: [] }, now_ms);
+  const expiring = tokenSecret({ token, ttlMs: 86_399_000 }, nowMs);
+  const forever = tokenSecret({ token, ttlMs: 0, description: "mine", usages: ["signing"], groups: [] }, nowMs);
   assert.equal(expiring.metadata.name, "bootstrap-token-abcdef");
   const text = "abcdef.0123456789abcdef";
-  assert.deepEqual(tokenRows([expiring, forever], now_ms).slice(1), [
+  assert.deepEqual(tokenRows([expiring, forever], nowMs).slice(1), [
     [text, "23h", "2026-01-01T23:59:59Z", "authentication,signing", "<none>", "system:bootstrappers:kubeadm:default-node-token"],
     [text, "<forever>", "<never>", "signing", "mine", "<none>"],
   ]);
-  assert.deepEqual(tokenRows([], now_ms), []);
+  assert.deepEqual(tokenRows([], nowMs), []);
 });
 
 test("certificates are encrypted as kubeadm does, and can't be read with another key", () => {

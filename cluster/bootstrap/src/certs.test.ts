@@ -7,12 +7,12 @@ import { reissue } from "./certs.ts";
 
 test("a renewed certificate keeps its subject, SANs and key usages, and is valid for another year", () => {
   const random = seededRandom(1);
-  const now_ms = Date.parse("2026-01-02T03:04:05Z");
-  const ca = createCa("kubernetes", { now_ms, random });
+  const nowMs = Date.parse("2026-01-02T03:04:05Z");
+  const ca = createCa("kubernetes", { nowMs, random });
   const subject = { commonName: "system:node:berlin", organizations: ["system:nodes", "a group"] };
   const altNames = ["berlin", "10.61.1.2", "::1"];
-  const old = new X509Certificate(issue(ca, { subject, altNames, usages: ["server", "client"] }, { now_ms, random }).cert);
-  const later = { now_ms: Date.parse("2027-06-01T00:00:00Z"), random };
+  const old = new X509Certificate(issue(ca, { subject, altNames, usages: ["server", "client"] }, { nowMs, random }).cert);
+  const later = { nowMs: Date.parse("2027-06-01T00:00:00Z"), random };
   const renewed = new X509Certificate(reissue(ca, old, later).cert);
   for (const field of ["subject", "subjectAltName", "keyUsage", "issuer"] as const) assert.deepEqual(renewed[field], old[field], field);
   assert.equal(new Date(renewed.validTo).toISOString(), "2028-05-31T00:00:00.000Z");

@@ -70,40 +70,40 @@ function certificateOf({ form, path }: CertificateFile): X509Certificate {
 const expiryOf = (certificate: X509Certificate): number => Date.parse(certificate.validTo);
 
 /** Formats a time as kubeadm does: "Dec 21, 2027 01:30 UTC". */
-function expiry(expiry_ms: number): string {
-  const [, day, month, year, time] = new Date(expiry_ms).toUTCString().split(" ");
+function expiry(expiryMs: number): string {
+  const [, day, month, year, time] = new Date(expiryMs).toUTCString().split(" ");
   return `${month} ${day}, ${year} ${time?.slice(0, 5)} UTC`;
 }
 
-const residual = (expiry_ms: number, now_ms: number): string => (expiry_ms < now_ms ? "<invalid>" : humanDuration(expiry_ms - now_ms));
+const residual = (expiryMs: number, nowMs: number): string => (expiryMs < nowMs ? "<invalid>" : humanDuration(expiryMs - nowMs));
 
 /** Prints when this host's certificates expire, as `kubeadm certs check-expiration` does. A worker only has the kubelet's certificate. */
 export function checkExpiration({ clock, terminal }: HostDeps): void {
-  const now_ms = clock.now();
+  const nowMs = clock.now();
   const entry = CERTIFICATES.filter(({ path }) => existsSync(path));
   if (entry.length === 0) throw new Error("this host isn't a node: it has no certificates");
   const rows = entry.map((each) => {
-    const expiry_ms = expiryOf(certificateOf(each));
-    return [each.name, expiry(expiry_ms), residual(expiry_ms, now_ms), each.ca, "no"];
+    const expiryMs = expiryOf(certificateOf(each));
+    return [each.name, expiry(expiryMs), residual(expiryMs, nowMs), each.ca, "no"];
   });
   terminal.print(table([["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY", "EXTERNALLY MANAGED"], ...rows]));
   const cas = Object.entries(CA_FILES).flatMap(([name, base]) => {
     const path = join(PKI, `${base}.crt`);
     if (!existsSync(path)) return [];
-    const expiry_ms = expiryOf(new X509Certificate(readFileSync(path)));
-    return [[name, expiry(expiry_ms), residual(expiry_ms, now_ms), existsSync(path.replace(/crt$/, "key")) ? "no" : "yes"]];
+    const expiryMs = expiryOf(new X509Certificate(readFileSync(path)));
+    return [[name, expiry(expiryMs), residual(expiryMs, nowMs), existsSync(path.replace(/crt$/, "key")) ? "no" : "yes"]];
   });
   terminal.print(table([["CERTIFICATE AUTHORITY", "EXPIRES", "RESIDUAL TIME", "EXTERNALLY MANAGED"], ...cas]));
-  const advice = expiryAdvice(now_ms);
+  const advice = expiryAdvice(nowMs);
   if (advice) terminal.print(advice);
 }
 
 /** Returns advice if certificates on this host have expired or expire soon, and undefined otherwise. */
-export function expiryAdvice(now_ms: number): string | undefined {
-  const expiring = CERTIFICATES.filter((each) => existsSync(each.path) && expiryOf(certificateOf(each)) < now_ms + EXPIRY_WARNING_MS);
+export function expiryAdvice(nowMs: number): string | undefined {
+  const expiring = CERTIFICATES.filter((each) => existsSync(each.path) && expiryOf(certificateOf(each)) < nowMs + EXPIRY_WARNING_MS);
   if (expiring.length === 0) return undefined;
   const names = expiring.map(({ name }) => name).join(", ");
-  const expired = expiring.some((each) => expiryOf(certificateOf(each)) < now_ms);
+  const expired = expiring.some((each) => expiryOf(certificateOf(each)) < nowMs);
   const what = `certificates of this host ${expired ? "have expired" : "expire within 30 days"}: ${names}.`;
   if (existsSync(join(PKI, "ca.key"))) return `${what} Renew them, and restart what uses them: flotilla certs renew all --restart`;
   // The kubelet rotates its certificate before it expires, unless the node was powered off.
@@ -125,7 +125,7 @@ export function renew({ clock, random, terminal }: HostDeps, name: string): void
     return terminal.print(`Detected external ${basename(base)}, ${entry.purpose} can't be renewed`);
   }
   const ca = { cert: readFileSync(`${base}.crt`, "utf8"), key: readFileSync(`${base}.key`, "utf8") };
-  write(entry, reissue(ca, certificateOf(entry), { now_ms: clock.now(), random }));
+  write(entry, reissue(ca, certificateOf(entry), { nowMs: clock.now(), random }));
   terminal.print(`${entry.purpose} renewed`);
 }
 

@@ -124,7 +124,7 @@ function initCommand(program: Command, deps: HostDeps): void {
         serviceSubnet: options.serviceCidr,
         failover: options.failover,
         token: options.token,
-        tokenTtl_ms: options.tokenTtl ?? DAY_MS,
+        tokenTtlMs: options.tokenTtl ?? DAY_MS,
         skipTokenPrint: options.skipTokenPrint === true,
         uploadCerts: options.uploadCerts === true,
         encryptPodNetwork: options.encryptPodNetwork === true,
@@ -200,7 +200,7 @@ function joinCommand(program: Command, deps: HostDeps): void {
         discoveryToken,
         bootstrapToken,
         hashes,
-        discoveryTimeout_ms: options.discoveryTimeout ?? DISCOVERY_TIMEOUT_MS,
+        discoveryTimeoutMs: options.discoveryTimeout ?? DISCOVERY_TIMEOUT_MS,
         address: options.apiserverAdvertiseAddress,
         behindNat: options.behindNat === true,
         controlPlane: options.controlPlane
@@ -268,10 +268,10 @@ function tokenCommands(program: Command, deps: HostDeps): void {
     .option("--usages <usages>", "the ways in which this token can be used: signing, authentication (default: both)", parseUsages)
     .option("--groups <groups>", "extra groups that this token will authenticate as when used for authentication", parseList)
     .action((text: string | undefined, options) => {
-      const { kubeconfig, printJoinCommand = false, certificateKey, ttl: ttl_ms = DAY_MS, description, usages, groups } = options;
+      const { kubeconfig, printJoinCommand = false, certificateKey, ttl: ttlMs = DAY_MS, description, usages, groups } = options;
       if (certificateKey && !printJoinCommand) throw new Error("cannot use --certificate-key without --print-join-command");
       const token = text === undefined ? undefined : parseToken(text);
-      return createToken(deps, { kubeconfig, printJoinCommand, certificateKey, ttl_ms, description, usages, groups, token });
+      return createToken(deps, { kubeconfig, printJoinCommand, certificateKey, ttlMs, description, usages, groups, token });
     });
   command("list", "This command will list all bootstrap tokens for you.").action(({ kubeconfig }) => printTokens(deps, kubeconfig));
   command("delete <tokens...>", "This command will delete a list of bootstrap tokens for you, by their IDs or in full.").action(

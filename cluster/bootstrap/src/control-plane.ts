@@ -58,7 +58,7 @@ export function writeCredentials({ clock, random, terminal }: HostDeps, spec: Cl
   const { name: node, address } = spec.nodes[0]!;
   const extra = [...new Set([apiServiceAddress(spec), spec.loadBalancer, ...certificateNames])].filter((name) => name !== address);
   const server = `https://${joinHostPort(spec.loadBalancer, API_PORT)}`;
-  const env = { now_ms: clock.now(), random };
+  const env = { nowMs: clock.now(), random };
   writeControlPlaneCredentials({ server, names: { node, address, extra }, clusterName: spec.name }, env, terminal.print);
 }
 
@@ -81,12 +81,12 @@ export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { 
   terminal.print(
     `[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`,
   );
-  const since_ms = clock.monotonic();
+  const sinceMs = clock.monotonic();
   const server = `https://${nodes[0]!.address}:${API_PORT}`;
   const check = async (name: string, url: string) => {
     terminal.print(`[control-plane-check] Checking ${name} at ${url}`);
-    await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: 500 }, () => isHealthy(url));
-    terminal.print(`[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - since_ms)}`);
+    await retry(clock, { timeoutMs: STARTUP_TIMEOUT_MS, intervalMs: 500 }, () => isHealthy(url));
+    terminal.print(`[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - sinceMs)}`);
   };
   await Promise.all([
     check("kube-apiserver", `${server}/livez`),
@@ -94,7 +94,7 @@ export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { 
     check("kube-scheduler", "https://127.0.0.1:10259/livez"),
   ]);
   // Under load, the API server can be live for a while before it can reach etcd.
-  await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: 500 }, () => isHealthy(`${server}/readyz`));
+  await retry(clock, { timeoutMs: STARTUP_TIMEOUT_MS, intervalMs: 500 }, () => isHealthy(`${server}/readyz`));
 }
 
 export async function markControlPlanePhase({ clock, terminal }: HostDeps, client: ApiClient, name: string): Promise<void> {

@@ -9,7 +9,7 @@ import { FakeClock } from "@flotilla/testing";
 import { discover } from "./discovery.ts";
 
 const token = { id: "abcdef", secret: "0123456789abcdef" };
-const ca = createCa("kubernetes", { now_ms: Date.UTC(2026, 0, 1), random: seededRandom(1) }).cert;
+const ca = createCa("kubernetes", { nowMs: Date.UTC(2026, 0, 1), random: seededRandom(1) }).cert;
 const server = "https://10.0.0.1:6443";
 const kubeconfig = kubeconfigYaml({ clusterName: "", server, caCert: ca, user: "", credentials: { token: "" } });
 const signed = { kubeconfig, "jws-kubeconfig-abcdef": detachedSignature(kubeconfig, token) };
@@ -24,7 +24,7 @@ async function run(data: Record<string, string>, hashes: string[] = [caCertHash(
     api.seed(ConfigMaps, { metadata: { name: "cluster-info", namespace: "kube-public" }, data: tls.ca ? whenTrusted : data });
     return api;
   };
-  const result = discover({ clock, connect }, { endpoint: "10.0.0.1:6443", token, hashes, timeout_ms: 10_000 });
+  const result = discover({ clock, connect }, { endpoint: "10.0.0.1:6443", token, hashes, timeoutMs: 10_000 });
   result.catch(() => {});
   await clock.advanceAsync(20_000);
   return { found: await result, requests };

@@ -18,7 +18,7 @@ export interface Discovery {
   /** Pinned CA public key hashes. If empty, any CA is accepted, which the user must opt in to. */
   hashes: readonly string[];
   /** How long to wait for the control plane to respond and to sign cluster-info with the token. */
-  timeout_ms: number;
+  timeoutMs: number;
 }
 
 export interface DiscoveredCluster {
@@ -63,7 +63,7 @@ function checkHashes(hashes: readonly string[]): void {
 /** Fetches the ConfigMap. It is signed shortly after a token is created, so this retries until the signature appears. */
 async function clusterInfo(
   { clock, connect }: Parameters<typeof discover>[0],
-  { endpoint, token, timeout_ms }: Discovery,
+  { endpoint, token, timeoutMs }: Discovery,
   tls: ClientConfig["tls"],
 ): Promise<ConfigMap> {
   const client = connect({ server: `https://${endpoint}`, grpcServers: [], tls, credentials: { kind: "none" } });
@@ -75,7 +75,7 @@ async function clusterInfo(
     if (map.data?.[`jws-kubeconfig-${token.id}`]) return map;
     throw new Error(`could not find a JWS signature in the ${NAME} ConfigMap for token ID ${JSON.stringify(token.id)}`);
   };
-  return retry(clock, { timeout_ms, interval_ms: Math.min(RETRY_INTERVAL_MS, timeout_ms) }, attempt).finally(() => client.close());
+  return retry(clock, { timeoutMs, intervalMs: Math.min(RETRY_INTERVAL_MS, timeoutMs) }, attempt).finally(() => client.close());
 }
 
 /** Returns the kubeconfig in the ConfigMap if the token has signed it. */

@@ -49,7 +49,7 @@ export interface EtcdMember {
  * @returns the new member's `--initial-cluster`
  */
 export const addLearner = (clock: Clock, others: readonly string[], member: EtcdMember): Promise<string> =>
-  retry(clock, { timeout_ms: SYNC_TIMEOUT_MS, interval_ms: 1000, isRetriable: isBusy }, () => tryAddLearner(clock, others, member));
+  retry(clock, { timeoutMs: SYNC_TIMEOUT_MS, intervalMs: 1000, isRetriable: isBusy }, () => tryAddLearner(clock, others, member));
 
 /** etcd accepts one new member at a time, and none while a member is down. */
 const isBusy = (error: unknown): boolean =>
@@ -57,13 +57,13 @@ const isBusy = (error: unknown): boolean =>
 
 const tryAddLearner = (clock: Clock, others: readonly string[], { name, address }: EtcdMember): Promise<string> =>
   call(clock, others, async (channel) => {
-    const { members: current } = await channel.call(ClusterService.memberList, { linearizable: true }, { timeout_ms: CALL_TIMEOUT_MS });
+    const { members: current } = await channel.call(ClusterService.memberList, { linearizable: true }, { timeoutMs: CALL_TIMEOUT_MS });
     const known = current.find(({ peerURLs }) => peerURLs.includes(peerUrl(address)));
     // A named member has run before. Its host has since lost the data, so it can only rejoin as a new member.
-    if (known?.name) await channel.call(ClusterService.memberRemove, { ID: known.ID }, { timeout_ms: CALL_TIMEOUT_MS });
+    if (known?.name) await channel.call(ClusterService.memberRemove, { ID: known.ID }, { timeoutMs: CALL_TIMEOUT_MS });
     const request = { peerURLs: [peerUrl(address)], isLearner: true };
     const members =
-      known?.name === "" ? current : (await channel.call(ClusterService.memberAdd, request, { timeout_ms: CALL_TIMEOUT_MS })).members;
+      known?.name === "" ? current : (await channel.call(ClusterService.memberAdd, request, { timeoutMs: CALL_TIMEOUT_MS })).members;
     return initialCluster(members, { name, address });
   });
 
@@ -77,31 +77,30 @@ export const initialCluster = (members: readonly Pick<Member, "ID" | "name" | "p
 
 /** Promotes the learner to a voting member once it has caught up. */
 export const promoteMember = (clock: Clock, others: readonly string[], address: string): Promise<void> =>
-  retry(clock, { timeout_ms: SYNC_TIMEOUT_MS, interval_ms: 500 }, () =>
+  retry(clock, { timeoutMs: SYNC_TIMEOUT_MS, intervalMs: 500 }, () =>
     call(clock, others, async (channel) => {
-      const { members } = await channel.call(ClusterService.memberList, { linearizable: true }, { timeout_ms: CALL_TIMEOUT_MS });
+      const { members } = await channel.call(ClusterService.memberList, { linearizable: true }, { timeoutMs: CALL_TIMEOUT_MS });
       const self = members.find(({ peerURLs }) => peerURLs.includes(peerUrl(address)));
       if (!self) throw new Error(`etcd has no member at ${address}`);
-      if (self.isLearner) await channel.call(ClusterService.memberPromote, { ID: self.ID }, { timeout_ms: CALL_TIMEOUT_MS });
+      if (self.isLearner) await channel.call(ClusterService.memberPromote, { ID: self.ID }, { timeoutMs: CALL_TIMEOUT_MS });
     }),
   );
 
 /** Removes this host's member, unless it is the only one. The request goes to the other members, since a removed member can't respond. */
 export async function removeMember(clock: Clock, address: string): Promise<void> {
-  const listMembers = (channel: Channel) =>
-    channel.call(ClusterService.memberList, { linearizable: true }, { timeout_ms: CALL_TIMEOUT_MS });
+  const listMembers = (channel: Channel) => channel.call(ClusterService.memberList, { linearizable: true }, { timeoutMs: CALL_TIMEOUT_MS });
   const { members } = await call(clock, [address], listMembers);
   const self = members.find(({ peerURLs }) => peerURLs.includes(peerUrl(address)));
   const others = members.filter((member) => member !== self && !member.isLearner).flatMap(({ clientURLs }) => clientURLs);
   if (!self || others.length === 0) return;
   const addresses = others.map((url) => new URL(url).hostname);
-  await call(clock, addresses, (channel) => channel.call(ClusterService.memberRemove, { ID: self.ID }, { timeout_ms: CALL_TIMEOUT_MS }));
+  await call(clock, addresses, (channel) => channel.call(ClusterService.memberRemove, { ID: self.ID }, { timeoutMs: CALL_TIMEOUT_MS }));
 }
 
 /** Resolves to the name of the etcd leader, according to the member at an address. */
 export const etcdLeader = (clock: Clock, address: string): Promise<string> =>
   call(clock, [address], async (channel) => {
-    const { leader } = await channel.call(MaintenanceService.status, {}, { timeout_ms: CALL_TIMEOUT_MS });
-    const { members } = await channel.call(ClusterService.memberList, { linearizable: false }, { timeout_ms: CALL_TIMEOUT_MS });
+    const { leader } = await channel.call(MaintenanceService.status, {}, { timeoutMs: CALL_TIMEOUT_MS });
+    const { members } = await channel.call(ClusterService.memberList, { linearizable: false }, { timeoutMs: CALL_TIMEOUT_MS });
     return members.find(({ ID }) => ID === leader)?.name ?? "";
   });

@@ -30,7 +30,7 @@ export interface JoinOptions {
   /** The token for the kubelet's TLS bootstrap. */
   bootstrapToken: BootstrapToken;
   hashes: readonly string[];
-  discoveryTimeout_ms: number;
+  discoveryTimeoutMs: number;
   /** Set if this host joins as a control plane node. */
   controlPlane: { certificateKey: string | undefined; certificateNames: readonly string[] } | undefined;
   ignored: readonly string[];
@@ -133,8 +133,8 @@ async function preflight(deps: HostDeps, layout: HostLayout, options: JoinOption
     ? [...controlPlaneChecks(layout), ...foreignKeyChecks(layout, options.controlPlane.certificateKey !== undefined)]
     : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
   await runChecks([...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)], options.ignored, terminal);
-  const { endpoint, discoveryToken: token, hashes, discoveryTimeout_ms: timeout_ms } = options;
-  const cluster = await discover(deps, { endpoint, token, hashes, timeout_ms }).catch((error) => {
+  const { endpoint, discoveryToken: token, hashes, discoveryTimeoutMs: timeoutMs } = options;
+  const cluster = await discover(deps, { endpoint, token, hashes, timeoutMs }).catch((error) => {
     throw wrapError("couldn't validate the identity of the API Server", error);
   });
   const access = bootstrapClientConfig(cluster, options.bootstrapToken);

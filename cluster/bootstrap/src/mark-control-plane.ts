@@ -12,7 +12,7 @@ const TIMEOUT_MS = 60_000;
 
 /** Labels and taints a node as a control plane. Waits until its kubelet has registered it. */
 export const markControlPlane = (client: ApiClient, clock: Clock, name: string): Promise<unknown> =>
-  retry(clock, { timeout_ms: TIMEOUT_MS, interval_ms: 500 }, async () => {
+  retry(clock, { timeoutMs: TIMEOUT_MS, intervalMs: 500 }, async () => {
     const node = await client.get(Nodes, name);
     const labels = { ...node.metadata.labels, ...CONTROL_PLANE_LABELS };
     const others = (node.spec?.taints ?? []).filter(({ key }) => key !== CONTROL_PLANE_TAINT.key);

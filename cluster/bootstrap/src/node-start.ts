@@ -74,9 +74,9 @@ Its log is ${logs}/kubelet.log
 export async function waitForKubelet({ logs }: HostLayout, { clock }: BaseDeps, terminal: Terminal): Promise<void> {
   const url = "http://127.0.0.1:10248/healthz";
   terminal.print(`[kubelet-check] Waiting for a healthy kubelet at ${url}. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`);
-  const since_ms = clock.monotonic();
-  const elapsed = () => goDuration(clock.monotonic() - since_ms);
-  await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS }, () => isHealthy(url)).catch((error) => {
+  const sinceMs = clock.monotonic();
+  const elapsed = () => goDuration(clock.monotonic() - sinceMs);
+  await retry(clock, { timeoutMs: STARTUP_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS }, () => isHealthy(url)).catch((error) => {
     terminal.print(`[kubelet-check] The kubelet is not healthy after ${elapsed()}`);
     terminal.print(KUBELET_HELP(logs));
     throw error;

@@ -15,21 +15,21 @@ export function parseToken(text: string): BootstrapToken {
 }
 
 export function parseDurationFlag(text: string): number {
-  const duration_ms = parseDuration(text);
-  if (duration_ms === undefined || duration_ms < 0) throw new InvalidArgumentError("Use a duration such as 24h0m0s or 30m.");
-  return duration_ms;
+  const durationMs = parseDuration(text);
+  if (durationMs === undefined || durationMs < 0) throw new InvalidArgumentError("Use a duration such as 24h0m0s or 30m.");
+  return durationMs;
 }
 
 /** The smallest CIDRs: 254 Services, and a /24 for each of two nodes. */
-const PREFIX_MAX = { service: 24, pod: 23 };
+const MAX_PREFIX = { service: 24, pod: 23 };
 
 export const cidrParser =
-  (kind: keyof typeof PREFIX_MAX) =>
+  (kind: keyof typeof MAX_PREFIX) =>
   (text: string): string => {
     const cidr = parseCidr(text);
     if (!cidr) throw new InvalidArgumentError("Use a CIDR such as 10.244.0.0/16.");
     if (familyOf(text) === "IPv6") throw new InvalidArgumentError("Multi-host clusters only support IPv4.");
-    if (cidr.prefix > PREFIX_MAX[kind]) throw new InvalidArgumentError(`Use /${PREFIX_MAX[kind]} or a larger range.`);
+    if (cidr.prefix > MAX_PREFIX[kind]) throw new InvalidArgumentError(`Use /${MAX_PREFIX[kind]} or a larger range.`);
     return text;
   };
 

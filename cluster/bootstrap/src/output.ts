@@ -23,4 +23,4 @@ export async function phase<T>(name: string, fn: () => T | Promise<T>): Promise<
 export const wrapError = (what: string, error: unknown): Error => new Error(`${what}: ${(error as Error).message}`, { cause: error });
 
 /** Formats a duration as Go does: "4m0s", "1.5s". */
-export const goDuration = (duration_ms: number): string => formatDuration(Math.round(duration_ms));
+export const goDuration = (durationMs: number): string => formatDuration(Math.round(durationMs));

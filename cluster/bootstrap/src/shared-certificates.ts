@@ -72,7 +72,7 @@ function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<S
   const description = "Proxy for managing TTL for the kubeadm-certs secret";
   return client.create(
     Secrets,
-    tokenSecret({ token: createBootstrapToken(random), ttl_ms: TTL_MS, description, usages: [], groups: [] }, clock.now()),
+    tokenSecret({ token: createBootstrapToken(random), ttlMs: TTL_MS, description, usages: [], groups: [] }, clock.now()),
   );
 }
 

@@ -12,7 +12,7 @@ export const ID_PATTERN = "\\A([a-z0-9]{6})\\z";
 export interface TokenOptions {
   token: BootstrapToken;
   /** 0 means that the token never expires. */
-  ttl_ms: number;
+  ttlMs: number;
   description?: string;
   usages?: readonly string[];
   groups?: readonly string[];
@@ -23,14 +23,14 @@ const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 /** Returns the Secret that represents a bootstrap token. */
 export function tokenSecret(
-  { token, ttl_ms, description, usages = ["signing", "authentication"], groups = [NODE_GROUP] }: TokenOptions,
-  now_ms: number,
+  { token, ttlMs, description, usages = ["signing", "authentication"], groups = [NODE_GROUP] }: TokenOptions,
+  nowMs: number,
 ): Secret {
   const data = {
     "token-id": token.id,
     "token-secret": token.secret,
     ...(description ? { description } : {}),
-    ...(ttl_ms > 0 ? { expiration: rfc3339(now_ms + ttl_ms) } : {}),
+    ...(ttlMs > 0 ? { expiration: rfc3339(nowMs + ttlMs) } : {}),
     ...Object.fromEntries(usages.map((usage) => [`usage-bootstrap-${usage}`, "true"])),
     ...(groups.length > 0 ? { "auth-extra-groups": groups.join(",") } : {}),
   };
@@ -51,7 +51,7 @@ export async function listTokens(client: ApiClient): Promise<Secret[]> {
 const HEADINGS = ["TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"];
 
 /** The rows of `token list`, with the headings. */
-export function tokenRows(secrets: readonly Secret[], now_ms: number): string[][] {
+export function tokenRows(secrets: readonly Secret[], nowMs: number): string[][] {
   const rows = secrets.map((secret) => {
     const field = (name: string): string => Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
     const expiration = field("expiration");
@@ -61,7 +61,7 @@ export function tokenRows(secrets: readonly Secret[], now_ms: number): string[][
       .sort();
     return [
       `${field("token-id")}.${field("token-secret")}`,
-      expiration ? shortDuration(Date.parse(expiration) - now_ms) : "<forever>",
+      expiration ? shortDuration(Date.parse(expiration) - nowMs) : "<forever>",
       expiration || "<never>",
       usages.join(",") || "<none>",
       field("description") || "<none>",
@@ -79,8 +79,8 @@ const UNITS: readonly [name: string, ms: number][] = [
 ];
 
 /** A duration in its largest unit only: "23h". */
-function shortDuration(duration_ms: number): string {
-  if (duration_ms < -1000) return "<invalid>";
-  const unit = UNITS.find(([, ms]) => duration_ms >= ms);
-  return unit ? `${Math.floor(duration_ms / unit[1])}${unit[0]}` : `${Math.max(0, Math.floor(duration_ms / 1000))}s`;
+function shortDuration(durationMs: number): string {
+  if (durationMs < -1000) return "<invalid>";
+  const unit = UNITS.find(([, ms]) => durationMs >= ms);
+  return unit ? `${Math.floor(durationMs / unit[1])}${unit[0]}` : `${Math.max(0, Math.floor(durationMs / 1000))}s`;
 }

@@ -56,7 +56,7 @@ export async function runDoctor(
   if (process.platform !== "linux")
     throw new Error("nodes are Linux namespaces, and this is not Linux. Use Docker instead: docker compose up");
   const argv = [process.execPath, ...daemonArguments(settings, hostEnv), `--doctor=${settings.output}`];
-  const options = { stdin: JSON.stringify(config), env: daemonEnvironment(hostEnv), timeout_ms: DOCTOR_TIMEOUT_MS };
+  const options = { stdin: JSON.stringify(config), env: daemonEnvironment(hostEnv), timeoutMs: DOCTOR_TIMEOUT_MS };
   const { code, signal, stdout, stderr } = await capture(argv, options);
   if (stdout.length > 0) return { report: stdout.toString(), hasErrors: code !== 0 };
   const message = stderr.toString().trim().split("\n").map(messageOf).join("\n") || `flotillad exited with ${code ?? signal}`;
@@ -105,11 +105,11 @@ async function startDaemon(settings: Settings, hostEnv: HostEnvironment, clock: 
   });
   closeSync(log);
   child.unref();
-  const deadline_ms = clock.monotonic() + START_TIMEOUT_MS;
+  const deadlineMs = clock.monotonic() + START_TIMEOUT_MS;
   while (!(await acceptsConnections(settings.controlSocket))) {
     // flotillad exits with 0 if another one was started concurrently. We then wait for that one.
     const failed = child.signalCode !== null || (child.exitCode ?? 0) !== 0;
-    if (failed || clock.monotonic() > deadline_ms) {
+    if (failed || clock.monotonic() > deadlineMs) {
       child.kill();
       const tail = readFileSync(settings.daemonLog, "utf8").trim().split("\n").slice(-3).map(messageOf).join("\n");
       throw new Error(`flotillad did not start; the end of ${settings.daemonLog}:\n${tail}`);

@@ -184,15 +184,14 @@ function parseDoc(file: string, text: string): KubeconfigDoc {
 }
 
 async function acquireLock(lock: string, clock: Clock): Promise<void> {
-  const deadline_ms = clock.monotonic() + LOCK_TIMEOUT_MS;
+  const deadlineMs = clock.monotonic() + LOCK_TIMEOUT_MS;
   for (;;) {
     try {
       closeSync(openSync(lock, "wx"));
       return;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-      if (clock.monotonic() > deadline_ms)
-        throw new Error(`${lock} is held by another process; remove it if it is stale`, { cause: error });
+      if (clock.monotonic() > deadlineMs) throw new Error(`${lock} is held by another process; remove it if it is stale`, { cause: error });
       await sleep(clock, 20);
     }
   }

@@ -45,7 +45,7 @@ export interface Settings {
 }
 
 /** A Unix socket's path has at most 107 bytes (sun_path in unix(7)). LONGEST_SOCKET is the longest one in a state directory. */
-const SOCKET_PATH_MAX = 107;
+const MAX_SOCKET_PATH = 107;
 const LONGEST_SOCKET = "nodes/worker999/run/cri.sock";
 
 export interface CommonOptions {
@@ -85,7 +85,7 @@ const UNSUPPORTED_CHARACTER = /[\p{Cc},:\\]/u;
 /** Checks that a cluster can run in this directory. Deleting one works with any path. @throws UsageError */
 export function checkStatePath({ stateDir }: Settings): void {
   const advice = "with --state-dir or FLOTILLA_HOME";
-  if (Buffer.byteLength(join(stateDir, LONGEST_SOCKET)) > SOCKET_PATH_MAX) {
+  if (Buffer.byteLength(join(stateDir, LONGEST_SOCKET)) > MAX_SOCKET_PATH) {
     throw new UsageError(`${stateDir} is too long a path for unix sockets; choose a shorter directory ${advice}`);
   }
   const character = UNSUPPORTED_CHARACTER.exec(stateDir)?.[0];

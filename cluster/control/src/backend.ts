@@ -49,9 +49,9 @@ export interface ControlBackend extends FaultBackend {
   leader(component: keyof Leaders): Promise<string | undefined>;
 
   /** Creates or updates the cluster. */
-  up?(config: ClusterConfig, timeout_ms: number, steps: Steps): Promise<void>;
+  up?(config: ClusterConfig, timeoutMs: number, steps: Steps): Promise<void>;
   /** @param node empty for the whole cluster */
-  start?(node: string, timeout_ms: number, steps: Steps): Promise<void>;
+  start?(node: string, timeoutMs: number, steps: Steps): Promise<void>;
   /** @param node empty for the whole cluster */
   stop?(node: string, steps: Steps): Promise<void>;
   /** Starts what faults need in advance, so that the first one takes effect without a delay. */

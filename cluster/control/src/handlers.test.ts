@@ -37,7 +37,7 @@ async function serve(t: TestContext, optional: Partial<ControlBackend> = {}) {
       apply: async () => void events.push("injected"),
       heal: async () => void events.push("healed"),
       effect: async () => ({ hits: 1, text: "1 packet lost" }),
-      since_ms: 1,
+      sinceMs: 1,
     }),
     save() {},
   });

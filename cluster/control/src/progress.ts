@@ -14,9 +14,9 @@ export class Steps {
   }
 
   async step<T>(step: string, message: string, action: (report: (message: string) => void) => Promise<T>): Promise<T> {
-    const start_ms = this.clock.monotonic();
+    const startMs = this.clock.monotonic();
     let last = message;
-    const event = (state: Progress_State) => ({ step, message: last, state, elapsedMs: Math.round(this.clock.monotonic() - start_ms) });
+    const event = (state: Progress_State) => ({ step, message: last, state, elapsedMs: Math.round(this.clock.monotonic() - startMs) });
     this.report(event(Progress_State.STARTED));
     try {
       const result = await action((text) => {

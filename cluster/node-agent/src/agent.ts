@@ -152,7 +152,7 @@ export class Agent {
       // Those that the agent hasn't seen yet are read from the node's disk, which may have failed.
       components: unlessErrorCode(["EIO"], () => node?.components.describe()) ?? [],
       diskFailed: node?.power.hasFailedDisk ?? false,
-      frozenMs: node?.power.frozen_ms ?? 0,
+      frozenMs: node?.power.frozenMs ?? 0,
       macAddress: node?.sandbox.link()?.macAddress ?? "",
     };
   }
@@ -160,13 +160,13 @@ export class Agent {
   private async watch(fast: boolean, send: (status: NodeStatus) => void, signal: AbortSignal): Promise<void> {
     const { clock } = this.deps;
     const { poll, list } = fast ? WATCH_MS.fast : WATCH_MS.idle;
-    let sent = { text: "", at_ms: 0 };
+    let sent = { text: "", atMs: 0 };
     while (!signal.aborted) {
       const status = this.status();
       const text = JSON.stringify({ ...status, sequence: 0 });
-      if (text !== sent.text || clock.monotonic() - sent.at_ms >= HEARTBEAT_MS - poll) {
+      if (text !== sent.text || clock.monotonic() - sent.atMs >= HEARTBEAT_MS - poll) {
         send(status);
-        sent = { text, at_ms: clock.monotonic() };
+        sent = { text, atMs: clock.monotonic() };
       }
       // The kubelet will soon restart a component that has exited.
       const hasExited = status.components.some(({ state }) => state === NodeComponent_State.EXITED);

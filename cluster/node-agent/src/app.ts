@@ -23,7 +23,7 @@ export async function createNodeAgent(deps: BaseDeps, socket: string): Promise<C
   const agent = new Agent(deps);
   await agent.serve(socket);
   return {
-    shutdownTimeout_ms: SHUTDOWN_TIMEOUT_MS,
+    shutdownTimeoutMs: SHUTDOWN_TIMEOUT_MS,
     async stop() {
       const { node } = agent;
       if (node?.config.sandbox?.$case === "container") await node.power.shutDownForGood();

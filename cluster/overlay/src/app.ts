@@ -112,7 +112,7 @@ export class Overlay {
     const link = await this.deps.createLink(local);
     // If a step below fails, the retry closes this link, and with it the UDP port that the next one needs.
     this.link = link;
-    const mtu = this.deps.mtuOf(local.host) - link.overhead_bytes;
+    const mtu = this.deps.mtuOf(local.host) - link.overheadBytes;
     await this.deps.ip(
       `link set ${device} address ${local.mac} mtu ${mtu}`,
       `link set ${device} up`,

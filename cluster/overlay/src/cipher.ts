@@ -12,7 +12,7 @@ export const CIPHER_BYTES = HEADER_BYTES + TAG_BYTES;
 /** Size of the replay window: how far a reordered datagram may lag behind the newest one. */
 const WINDOW = 2048;
 /** Maximum number of sessions to track. Each host starts a new session when its process starts. */
-const SESSIONS_MAX = 4096;
+const MAX_SESSIONS = 4096;
 
 interface Session {
   key: Buffer;
@@ -79,7 +79,7 @@ export class FrameCipher {
   private remember(name: string, session: Session): void {
     if (this.sessions.has(name)) return;
     this.sessions.set(name, session);
-    if (this.sessions.size > SESSIONS_MAX) deleteOldest(this.sessions);
+    if (this.sessions.size > MAX_SESSIONS) deleteOldest(this.sessions);
   }
 
   private keyOf(session: Buffer): Buffer {

@@ -28,12 +28,12 @@ export async function createEncryptedLink({ name, local, port }: LinkConfig, cip
       if (!frame) return;
       const sender = sourceMac(frame);
       const target = destinationMac(frame);
-      const now_ms = clock.monotonic();
-      const found = hosts.observe(sender, endpoint, now_ms);
+      const nowMs = clock.monotonic();
+      const found = hosts.observe(sender, endpoint, nowMs);
       if (found === "unknown") return;
       // Reply immediately, so that the peer doesn't have to wait for the next keepalive to learn that this host is reachable.
       if (found === "moved") sendKeepalive(sender, endpoint);
-      if (target !== self) send(datagram, hosts.endpointOf(target, now_ms));
+      if (target !== self) send(datagram, hosts.endpointOf(target, nowMs));
       else if (frame.toString("hex", 12, 14) !== KEEPALIVE_ETHERTYPE) write(frame);
     });
     return (frame) => {
@@ -47,7 +47,7 @@ export async function createEncryptedLink({ name, local, port }: LinkConfig, cip
   const timer = clock.setInterval(sendKeepalives, KEEPALIVE_INTERVAL_MS);
   return {
     kind: "userspace, encrypted",
-    overhead_bytes: OVERHEAD_BYTES + CIPHER_BYTES,
+    overheadBytes: OVERHEAD_BYTES + CIPHER_BYTES,
     async change(removed, added) {
       hosts.change(removed, added);
       sendKeepalives();

@@ -10,7 +10,7 @@ export async function createKernelLink({ name, local, port }: LinkConfig): Promi
   await ip("", `link add ${name} type vxlan id ${VNI} local ${local.host} dstport ${port} nolearning`);
   return {
     kind: "the kernel's VXLAN",
-    overhead_bytes: OVERHEAD_BYTES,
+    overheadBytes: OVERHEAD_BYTES,
     async change(removed, added) {
       // A retry removes the same hosts again, and they may already be gone. Any other cause also fails the next command.
       await bridge(removed.filter(hasAddress).map((peer) => deleteFdbEntry(name, peer))).catch(() => {});

@@ -5,7 +5,7 @@ export interface Link {
   /** A description of the implementation, for logs. */
   readonly kind: string;
   /** Encapsulation overhead per packet. */
-  readonly overhead_bytes: number;
+  readonly overheadBytes: number;
   /** Updates the set of peers. Packets for unknown hosts are dropped. */
   change(removed: readonly Peer[], added: readonly Peer[]): Promise<void>;
   close(): void;

@@ -47,7 +47,7 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
   };
   const link = {
     kind: "test",
-    overhead_bytes: 50,
+    overheadBytes: 50,
     change: async (removed: readonly unknown[], added: readonly unknown[]) => void commands.push(`-${removed.length} +${added.length}`),
     close() {},
   };
@@ -98,7 +98,7 @@ test("a link whose configuration has failed is closed before the retry opens its
   const createLink = async () => {
     if (isPortOpen) throw new Error("EADDRINUSE");
     isPortOpen = true;
-    return { kind: "test", overhead_bytes: 50, change: async () => {}, close: () => void (isPortOpen = false) };
+    return { kind: "test", overheadBytes: 50, change: async () => {}, close: () => void (isPortOpen = false) };
   };
   let attempts = 0;
   const ip = async (...lines: string[]) => {

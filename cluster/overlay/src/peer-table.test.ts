@@ -21,14 +21,14 @@ const at = (address: string, port = PORT) => ({ address, port });
 function knownBy(
   local: Peer,
   observed: [Peer, ReturnType<typeof at>][],
-): { table: PeerTable; endpointOf(peer: Peer, now_ms?: number): unknown } {
+): { table: PeerTable; endpointOf(peer: Peer, nowMs?: number): unknown } {
   const table = new PeerTable(local, PORT);
   table.change(
     [],
     [berlin, paris, home, cabin].filter((other) => other !== local),
   );
   for (const [{ mac }, endpoint] of observed) table.observe(macToHex(mac), endpoint, 0);
-  return { table, endpointOf: ({ mac }, now_ms = 1_000) => table.endpointOf(macToHex(mac), now_ms) };
+  return { table, endpointOf: ({ mac }, nowMs = 1_000) => table.endpointOf(macToHex(mac), nowMs) };
 }
 
 test("replies to a host behind NAT go to the source of its datagrams", () => {

@@ -17,7 +17,7 @@ interface PeerEntry {
   address: string | undefined;
   /** The source of its last datagram, or its advertised address until one arrives. */
   endpoint: Endpoint | undefined;
-  lastSeen_ms: number;
+  lastSeenMs: number;
 }
 
 /**
@@ -46,45 +46,45 @@ export class PeerTable {
     for (const { mac } of removed) this.hosts.delete(macToHex(mac));
     for (const { mac, host: address } of added) {
       const endpoint = address === undefined ? undefined : { address, port: this.port };
-      this.hosts.set(macToHex(mac), { address, endpoint, lastSeen_ms: Number.NEGATIVE_INFINITY });
+      this.hosts.set(macToHex(mac), { address, endpoint, lastSeenMs: Number.NEGATIVE_INFINITY });
     }
   }
 
   /** Records a datagram's source. Returns whether the sender's endpoint changed, or whether it isn't a peer. */
-  observe(sender: string, { address, port }: Endpoint, now_ms: number): "unknown" | "known" | "moved" {
+  observe(sender: string, { address, port }: Endpoint, nowMs: number): "unknown" | "known" | "moved" {
     const host = this.hosts.get(sender);
     if (!host) return "unknown";
     // Between two hosts behind NAT, the source is the forwarder, which may change.
     if (this.isBehindNat && host.address === undefined) return "known";
     const isKnown = host.endpoint?.address === address && host.endpoint.port === port;
     host.endpoint = { address, port };
-    host.lastSeen_ms = now_ms;
+    host.lastSeenMs = nowMs;
     return isKnown ? "known" : "moved";
   }
 
   /** Returns where to send a peer's datagrams, or undefined if there is no path yet. */
-  endpointOf(target: string, now_ms: number): Endpoint | undefined {
+  endpointOf(target: string, nowMs: number): Endpoint | undefined {
     const host = this.hosts.get(target);
-    if (!host || !this.isBehindNat || this.isReachable(host, now_ms)) return host?.endpoint;
-    return this.forwarder(now_ms) ?? host.endpoint;
+    if (!host || !this.isBehindNat || this.isReachable(host, nowMs)) return host?.endpoint;
+    return this.forwarder(nowMs) ?? host.endpoint;
   }
 
   /** Returns the keepalives to send. They announce this host's endpoint to each peer and keep NAT mappings open. */
-  keepalives(now_ms: number): { target: string; endpoint: Endpoint }[] {
+  keepalives(nowMs: number): { target: string; endpoint: Endpoint }[] {
     return [...this.hosts].flatMap(([target, { address }]) => {
       const local = this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
-      const endpoint = this.endpointOf(target, now_ms);
+      const endpoint = this.endpointOf(target, nowMs);
       const endpoints = [local, endpoint?.address === local?.address ? undefined : endpoint];
       return endpoints.flatMap((endpoint) => (endpoint ? [{ target, endpoint }] : []));
     });
   }
 
-  private isReachable({ address, lastSeen_ms }: PeerEntry, now_ms: number): boolean {
-    return address !== undefined && now_ms - lastSeen_ms < PEER_TIMEOUT_MS;
+  private isReachable({ address, lastSeenMs }: PeerEntry, nowMs: number): boolean {
+    return address !== undefined && nowMs - lastSeenMs < PEER_TIMEOUT_MS;
   }
 
   /** Picks the oldest reachable peer, which is usually a control plane node. */
-  private forwarder(now_ms: number): Endpoint | undefined {
-    return [...this.hosts.values()].find((host) => this.isReachable(host, now_ms))?.endpoint;
+  private forwarder(nowMs: number): Endpoint | undefined {
+    return [...this.hosts.values()].find((host) => this.isReachable(host, nowMs))?.endpoint;
   }
 }

@@ -54,7 +54,7 @@ export async function createUserspaceLink({ name, port }: LinkConfig): Promise<L
   });
   return {
     kind: "userspace VXLAN",
-    overhead_bytes: OVERHEAD_BYTES,
+    overheadBytes: OVERHEAD_BYTES,
     async change(removed, added) {
       for (const { mac } of removed) hosts.delete(macToHex(mac));
       for (const { mac, host } of added.filter(hasAddress)) hosts.set(macToHex(mac), host);

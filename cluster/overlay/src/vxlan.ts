@@ -9,7 +9,7 @@ const HEADER_BYTES = 8;
 const MAC_BYTES = 6;
 const VNI_FLAG = 0x08;
 /** An Ethernet header: two MAC addresses and the EtherType. */
-const FRAME_BYTES_MIN = 14;
+const MIN_FRAME_BYTES = 14;
 
 const HEADER = Buffer.alloc(HEADER_BYTES);
 HEADER[0] = VNI_FLAG;
@@ -20,7 +20,7 @@ export const encapsulate = (frame: Uint8Array): Uint8Array[] => [HEADER, frame];
 
 /** Decapsulates a datagram. Returns undefined if it is malformed or has another VNI. */
 export function decapsulate(datagram: Buffer): Buffer | undefined {
-  if (datagram.length < HEADER_BYTES + FRAME_BYTES_MIN || (datagram[0]! & VNI_FLAG) === 0) return undefined;
+  if (datagram.length < HEADER_BYTES + MIN_FRAME_BYTES || (datagram[0]! & VNI_FLAG) === 0) return undefined;
   return datagram.readUIntBE(4, 3) === VNI ? datagram.subarray(HEADER_BYTES) : undefined;
 }
 

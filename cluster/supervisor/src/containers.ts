@@ -55,7 +55,7 @@ export class SystemContainers {
   private async fetch(): Promise<ContainerInfo[]> {
     const labelSelector = { "io.kubernetes.pod.namespace": "kube-system" };
     const filter = { id: "", state: undefined, podSandboxId: "", labelSelector };
-    const { containers } = await this.channel.call(Cri.listContainers, { filter }, { timeout_ms: TIMEOUT_MS });
+    const { containers } = await this.channel.call(Cri.listContainers, { filter }, { timeoutMs: TIMEOUT_MS });
     const all = await Promise.all(containers.map(async ({ id }) => ({ id, found: this.started.get(id) ?? (await this.describe(id)) })));
     this.started = new Map(all.flatMap(({ id, found }) => (found?.main ? [[id, found]] : [])));
     const newest = new Map<string, ContainerInfo>();
@@ -72,7 +72,7 @@ export class SystemContainers {
   private async describe(containerId: string): Promise<ContainerInfo | undefined> {
     const request = { containerId, verbose: true };
     // The container may be gone or the runtime may have just been killed. The next call retries.
-    const response = await this.channel.call(Cri.containerStatus, request, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
+    const response = await this.channel.call(Cri.containerStatus, request, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
     const status = response?.status;
     // The clients of a chaos experiment have one of our images, but are no components.
     if (!status?.image?.image.startsWith("flotilla/") || status.image.image.startsWith("flotilla/workload:")) return undefined;
@@ -82,7 +82,7 @@ export class SystemContainers {
       pod: status.labels["io.kubernetes.pod.uid"] ?? "",
       component: status.labels["io.kubernetes.container.name"] ?? "",
       attempt: status.metadata?.attempt ?? 0,
-      main: stat && { pid, start_ticks: stat.start_ticks },
+      main: stat && { pid, startTicks: stat.startTicks },
     };
   }
 }

@@ -139,14 +139,14 @@ export async function eachContainer(
 /** Removes all containers that have these labels, and waits until Docker doesn't list them any more. */
 export async function removeContainers(deps: { clock: Clock; docker: Docker; log: Logger }, labels: readonly string[]): Promise<void> {
   const { clock, docker, log } = deps;
-  for (const deadline_ms = clock.monotonic() + REMOVAL_MS; ; ) {
+  for (const deadlineMs = clock.monotonic() + REMOVAL_MS; ; ) {
     await eachContainer(deps, labels, (id) => docker.remove(id));
     const remaining = await docker.ids(labels).catch((error) => {
       log.warn("could not check whether Docker has removed all containers", { labels, error });
       return [];
     });
     if (remaining.length === 0) return;
-    if (clock.monotonic() > deadline_ms) return log.warn("Docker has not removed all containers", { labels, left: remaining.length });
+    if (clock.monotonic() > deadlineMs) return log.warn("Docker has not removed all containers", { labels, left: remaining.length });
     await sleep(clock, 250);
   }
 }

@@ -13,17 +13,17 @@ test("with cgroup v2, a node's limits are set and removed, and its parents enabl
   for (const file of [join(root, "cgroup.controllers"), ...files]) writeFileSync(file, "");
   const values = () => files.map((file) => readFileSync(file, "utf8"));
 
-  limitNodeCgroup("cluster/node-a", { cpu_millicores: 1500, memory_bytes: 2 ** 30 }, root);
+  limitNodeCgroup("cluster/node-a", { cpuMillicores: 1500, memoryBytes: 2 ** 30 }, root);
   assert.deepEqual(values(), ["150000 100000", "1073741824", "0"]);
   assert.equal(readFileSync(join(root, "cluster/cgroup.subtree_control"), "utf8"), "+cpu +memory");
-  limitNodeCgroup("cluster/node-a", { cpu_millicores: undefined, memory_bytes: undefined }, root);
+  limitNodeCgroup("cluster/node-a", { cpuMillicores: undefined, memoryBytes: undefined }, root);
   assert.deepEqual(values(), ["max 100000", "max", "max"]);
 });
 
 test("without cgroups, a limit is an error, and no limit isn't", () => {
-  limitNodeCgroup("cluster/node-a", { cpu_millicores: undefined, memory_bytes: undefined }, "/nonexistent");
+  limitNodeCgroup("cluster/node-a", { cpuMillicores: undefined, memoryBytes: undefined }, "/nonexistent");
   assert.throws(
-    () => limitNodeCgroup("cluster/node-a", { cpu_millicores: 1000, memory_bytes: undefined }, "/nonexistent"),
+    () => limitNodeCgroup("cluster/node-a", { cpuMillicores: 1000, memoryBytes: undefined }, "/nonexistent"),
     /can't be limited/,
   );
 });

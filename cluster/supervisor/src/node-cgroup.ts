@@ -4,8 +4,8 @@ import { openCgroups } from "@flotilla/linux/cgroups.ts";
 
 /** Undefined means unlimited. */
 export interface NodeLimits {
-  cpu_millicores: number | undefined;
-  memory_bytes: number | undefined;
+  cpuMillicores: number | undefined;
+  memoryBytes: number | undefined;
 }
 
 const CPU_PERIOD_US = 100_000;
@@ -27,7 +27,7 @@ export function cgroupLimitsProblem(cgroup: string, root?: string): string | und
  */
 export function limitNodeCgroup(cgroup: string, limits: NodeLimits, root?: string): void {
   const cgroups = openCgroups(dirname(cgroup), root);
-  const isLimited = limits.cpu_millicores !== undefined || limits.memory_bytes !== undefined;
+  const isLimited = limits.cpuMillicores !== undefined || limits.memoryBytes !== undefined;
   if (cgroups.problem && isLimited) throw new Error(`CPU and memory can't be limited: ${cgroups.problem}`);
   for (const directory of cgroups.create(basename(cgroup), undefined)) {
     for (const [file, value] of limitSettings(limits, directory)) {
@@ -42,18 +42,18 @@ export function limitNodeCgroup(cgroup: string, limits: NodeLimits, root?: strin
 }
 
 /** Returns the files of both cgroup versions with their values, in the order in which the kernel accepts them. */
-function limitSettings({ cpu_millicores, memory_bytes }: NodeLimits, directory: string): [file: string, value: string][] {
-  const quota_us = cpu_millicores && (cpu_millicores * CPU_PERIOD_US) / 1000;
+function limitSettings({ cpuMillicores, memoryBytes }: NodeLimits, directory: string): [file: string, value: string][] {
+  const quotaUs = cpuMillicores && (cpuMillicores * CPU_PERIOD_US) / 1000;
   // In v1, the limit of memory plus swap can never be below that of memory.
   const v1Memory = ["memory.limit_in_bytes", "memory.memsw.limit_in_bytes"];
   const present = join(directory, "memory.limit_in_bytes");
-  const isRaised = memory_bytes === undefined || (existsSync(present) && memory_bytes > Number(readFileSync(present, "utf8")));
+  const isRaised = memoryBytes === undefined || (existsSync(present) && memoryBytes > Number(readFileSync(present, "utf8")));
   return [
-    ["cpu.max", `${quota_us ?? "max"} ${CPU_PERIOD_US}`],
-    ["memory.max", `${memory_bytes ?? "max"}`],
-    ["memory.swap.max", memory_bytes === undefined ? "max" : "0"],
+    ["cpu.max", `${quotaUs ?? "max"} ${CPU_PERIOD_US}`],
+    ["memory.max", `${memoryBytes ?? "max"}`],
+    ["memory.swap.max", memoryBytes === undefined ? "max" : "0"],
     ["cpu.cfs_period_us", `${CPU_PERIOD_US}`],
-    ["cpu.cfs_quota_us", `${quota_us ?? -1}`],
-    ...(isRaised ? v1Memory.toReversed() : v1Memory).map((file): [string, string] => [file, `${memory_bytes ?? -1}`]),
+    ["cpu.cfs_quota_us", `${quotaUs ?? -1}`],
+    ...(isRaised ? v1Memory.toReversed() : v1Memory).map((file): [string, string] => [file, `${memoryBytes ?? -1}`]),
   ];
 }

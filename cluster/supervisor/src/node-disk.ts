@@ -10,7 +10,7 @@ import { unmountForRemoval } from "./unmount.ts";
 /** From linux/loop.h. */
 const LOOP_SET_STATUS64 = 0x4c04;
 const LOOP_GET_STATUS64 = 0x4c05;
-const LOOP_INFO64 = { size_bytes: 232, lo_offset: 24 };
+const LOOP_INFO64 = { sizeBytes: 232, lo_offset: 24 };
 const BEYOND_ANY_FILE = 2n ** 62n;
 
 /** Every fsync writes to the journal. A small one is soon fully allocated on the host, which makes that cheaper. */
@@ -53,8 +53,8 @@ export class NodeDisk {
     }
   }
 
-  create(size_bytes: number): Promise<void> {
-    return createImage(this.image, size_bytes, (file) => mkfs(exec, file, [...FEATURES, ...(size_bytes >= 2 ** 30 ? SMALL_JOURNAL : [])]));
+  create(sizeBytes: number): Promise<void> {
+    return createImage(this.image, sizeBytes, (file) => mkfs(exec, file, [...FEATURES, ...(sizeBytes >= 2 ** 30 ? SMALL_JOURNAL : [])]));
   }
 
   /** Mounts the disk, which replays its journal. A damaged file system is repaired first, as at boot. @throws CommandError */
@@ -126,7 +126,7 @@ export class NodeDisk {
  * and the kernel would later write its stale metadata over that of the new one.
  */
 function disconnect(fd: number): void {
-  const info = Buffer.alloc(LOOP_INFO64.size_bytes);
+  const info = Buffer.alloc(LOOP_INFO64.sizeBytes);
   ioctl(fd, LOOP_GET_STATUS64, info);
   info.writeBigUInt64LE(BEYOND_ANY_FILE, LOOP_INFO64.lo_offset);
   ioctl(fd, LOOP_SET_STATUS64, info);

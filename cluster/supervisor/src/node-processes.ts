@@ -20,6 +20,6 @@ export function nodeProcesses(network: string | undefined, runtimeDir: string): 
   networks.delete(undefined);
   return processes.flatMap(({ pid, network }) => {
     const stat = networks.has(network) ? readStat(pid) : undefined;
-    return stat ? [{ pid, start_ticks: stat.start_ticks }] : [];
+    return stat ? [{ pid, startTicks: stat.startTicks }] : [];
   });
 }

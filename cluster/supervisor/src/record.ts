@@ -20,10 +20,10 @@ const NEVER = "";
  */
 export function readRecord(file: string): ProcessRecord | undefined {
   try {
-    const { pid, start_ticks, restarts, boot } = JSON.parse(readFileSync(file, "utf8")) ?? {};
+    const { pid, startTicks, restarts, boot } = JSON.parse(readFileSync(file, "utf8")) ?? {};
     if (!Number.isInteger(pid) || pid <= 0) return undefined;
     const isOfThisBoot = boot === undefined || boot === bootId();
-    return { pid, start_ticks: isOfThisBoot ? start_ticks : NEVER, restarts };
+    return { pid, startTicks: isOfThisBoot ? startTicks : NEVER, restarts };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT" || error instanceof SyntaxError) return undefined;
     throw error;
@@ -40,7 +40,7 @@ const RECORD_BYTES = 128;
 export function writeRecord(file: string, pid: number, restarts: number): ProcessRecord | undefined {
   const stat = readStat(pid);
   if (!stat) return undefined;
-  const record = { pid, start_ticks: stat.start_ticks, restarts };
+  const record = { pid, startTicks: stat.startTicks, restarts };
   const fd = openSync(file, existsSync(file) ? "r+" : "w");
   try {
     writeSync(fd, JSON.stringify({ ...record, boot: bootId() }).padEnd(RECORD_BYTES), 0);

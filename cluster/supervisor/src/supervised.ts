@@ -29,7 +29,7 @@ type State =
   /** Not yet started or stopped by this flotillad. A previous one may have left it running. */
   | { kind: "untouched" }
   | { kind: "stopped" }
-  | { kind: "running"; record: ProcessRecord; since_ms: number; watch: Timer | undefined }
+  | { kind: "running"; record: ProcessRecord; sinceMs: number; watch: Timer | undefined }
   | { kind: "waiting"; timer: Timer }
   | { kind: "opening" };
 
@@ -57,7 +57,7 @@ export class Supervised {
     this.spec = spec;
     this.clock = deps.clock;
     this.log = deps.log.with({ process: spec.component });
-    this.backoff = new Backoff({ initial_ms: 50, max_ms: 5000 }, deps.random);
+    this.backoff = new Backoff({ initialMs: 50, maxMs: 5000 }, deps.random);
   }
 
   /** Starts the process, or adopts it if it is already running. @throws Node's system error if the record can't be read */
@@ -93,8 +93,8 @@ export class Supervised {
     return this.restarts;
   }
 
-  /** Stops the process without restarting it. It is killed if it hasn't exited `grace_ms` after the signal. */
-  async stop(grace_ms: number, stopSignal?: NodeJS.Signals): Promise<void> {
+  /** Stops the process without restarting it. It is killed if it hasn't exited `graceMs` after the signal. */
+  async stop(graceMs: number, stopSignal?: NodeJS.Signals): Promise<void> {
     if (this.state.kind === "untouched" && this.adoptable()) this.start();
     const state = this.state;
     this.state = { kind: "stopped" };
@@ -102,15 +102,15 @@ export class Supervised {
     if (state.kind !== "running") return;
     state.watch?.cancel();
     const wrapped = wrappedProcess(state.record);
-    await terminateProcess(this.clock, wrapped, grace_ms, stopSignal);
+    await terminateProcess(this.clock, wrapped, graceMs, stopSignal);
     // The shell wrapper exits after its child.
-    if (wrapped !== state.record) await terminateProcess(this.clock, state.record, grace_ms);
+    if (wrapped !== state.record) await terminateProcess(this.clock, state.record, graceMs);
   }
 
   /** Restarts the process immediately, without backoff. */
-  async restart(grace_ms: number): Promise<void> {
+  async restart(graceMs: number): Promise<void> {
     const running = this.process;
-    await this.stop(grace_ms);
+    await this.stop(graceMs);
     if (running) this.restarts++;
     this.backoff.reset(this.spec.component);
     this.spawn();
@@ -121,7 +121,7 @@ export class Supervised {
     const watch = this.clock.setInterval(() => {
       if (!isAlive(record)) this.onExit(record, watch);
     }, ADOPTED_POLL_MS);
-    this.state = { kind: "running", record, since_ms: this.clock.monotonic(), watch };
+    this.state = { kind: "running", record, sinceMs: this.clock.monotonic(), watch };
   }
 
   private spawn(): void {
@@ -148,7 +148,7 @@ export class Supervised {
       const child = this.startProcess(inherited);
       const record = child.pid === undefined ? undefined : this.record(child.pid);
       if (!record) return this.scheduleRestart();
-      this.state = { kind: "running", record, since_ms: this.clock.monotonic(), watch: undefined };
+      this.state = { kind: "running", record, sinceMs: this.clock.monotonic(), watch: undefined };
       child.once("exit", (code, why) => {
         this.log.debug("exited", { pid: record.pid, code, signal: why });
         this.onExit(record, undefined);
@@ -193,15 +193,15 @@ export class Supervised {
   private onExit(record: ProcessRecord, watch: Timer | undefined): void {
     watch?.cancel();
     if (this.state.kind !== "running" || this.state.record !== record) return;
-    if (this.clock.monotonic() - this.state.since_ms > STABLE_MS) this.backoff.reset(this.spec.component);
+    if (this.clock.monotonic() - this.state.sinceMs > STABLE_MS) this.backoff.reset(this.spec.component);
     this.scheduleRestart();
   }
 
   private scheduleRestart(): void {
-    const delay_ms = this.backoff.next(this.spec.component);
+    const delayMs = this.backoff.next(this.spec.component);
     this.restarts++;
-    this.log.info("restarting", { delay_ms, restarts: this.restarts });
-    this.state = { kind: "waiting", timer: this.clock.setTimeout(() => this.spawn(), delay_ms) };
+    this.log.info("restarting", { delayMs, restarts: this.restarts });
+    this.state = { kind: "waiting", timer: this.clock.setTimeout(() => this.spawn(), delayMs) };
   }
 }
 
@@ -217,17 +217,17 @@ function openLog(file: string): number | "ignore" {
 /** Whether a process is stopped by a signal (state T). */
 export const isPaused = (id: ProcessId): boolean => readStat(id.pid)?.state === "T";
 
-/** Sends a signal, then SIGKILL after `grace_ms`. Resolves when the process has exited. */
+/** Sends a signal, then SIGKILL after `graceMs`. Resolves when the process has exited. */
 export async function terminateProcess(
   clock: Clock,
-  id: ProcessRecord | { pid: number; start_ticks: string },
-  grace_ms: number,
+  id: ProcessRecord | { pid: number; startTicks: string },
+  graceMs: number,
   stopSignal: NodeJS.Signals = "SIGTERM",
 ): Promise<void> {
-  if (grace_ms > 0) signal(id, stopSignal);
-  const deadline_ms = clock.monotonic() + grace_ms;
+  if (graceMs > 0) signal(id, stopSignal);
+  const deadlineMs = clock.monotonic() + graceMs;
   while (isAlive(id)) {
-    if (clock.monotonic() >= deadline_ms) signal(id, "SIGKILL");
+    if (clock.monotonic() >= deadlineMs) signal(id, "SIGKILL");
     await new Promise<void>((resolve) => clock.setTimeout(resolve, EXIT_POLL_MS));
   }
 }

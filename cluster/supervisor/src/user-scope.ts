@@ -64,7 +64,7 @@ export class UserScope {
   async stop(): Promise<void> {
     if (!existsSync(join(ROOT, this.cgroup))) return;
     // This fails if systemd has removed the scope meanwhile.
-    await capture(userCommand("systemctl", "stop", basename(this.cgroup)), { timeout_ms: TIMEOUT_MS });
+    await capture(userCommand("systemctl", "stop", basename(this.cgroup)), { timeoutMs: TIMEOUT_MS });
   }
 
   private async start(pid: number): Promise<void> {
@@ -79,9 +79,9 @@ export class UserScope {
     ];
     await callSystemd("StartTransientUnit", "ssa(sv)a(sa(sv))", unit, "fail", properties.length, ...properties.flat(), 0);
     // The call only queues a job.
-    const deadline_ms = this.clock.monotonic() + TIMEOUT_MS;
+    const deadlineMs = this.clock.monotonic() + TIMEOUT_MS;
     while (!isIn(pid, this.cgroup)) {
-      if (this.clock.monotonic() > deadline_ms) throw new Error(`systemd did not start ${unit}; see: journalctl --user --unit ${unit}`);
+      if (this.clock.monotonic() > deadlineMs) throw new Error(`systemd did not start ${unit}; see: journalctl --user --unit ${unit}`);
       await sleep(this.clock, POLL_MS);
     }
   }
@@ -93,4 +93,4 @@ const isIn = (pid: number, cgroup: string): boolean => read(`/proc/${pid}/cgroup
 const userCommand = (program: string, ...args: string[]) => ["env", `XDG_RUNTIME_DIR=${runtimeDir()}`, program, "--user", ...args];
 
 const callSystemd = (method: string, signature: string, ...args: (string | number)[]): Promise<string> =>
-  run(userCommand("busctl", "call", ...MANAGER, method, signature, ...args.map(String)), { timeout_ms: TIMEOUT_MS });
+  run(userCommand("busctl", "call", ...MANAGER, method, signature, ...args.map(String)), { timeoutMs: TIMEOUT_MS });

@@ -7,7 +7,7 @@ import { ownMountTable } from "@flotilla/process/mount-table.ts";
 import { unmountForRemoval } from "./unmount.ts";
 
 /** The kernel tears down the mount namespaces of killed containers in the background. */
-const RELEASE = { timeout_ms: 30_000, interval_ms: 20 };
+const RELEASE = { timeoutMs: 30_000, intervalMs: 20 };
 
 /**
  * The volumes of a node that has no `NodeDisk`, but whose claims are disk images in its directory. A power failure works on each of them

@@ -43,4 +43,4 @@ async function readBody(request: http.IncomingMessage): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-export const sleep = (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms));
+export const sleep = (delayMs: number) => new Promise<void>((resolve) => setTimeout(resolve, delayMs));

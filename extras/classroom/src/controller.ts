@@ -55,20 +55,20 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
         sets: sets.lister.list({ namespace }),
         objectsOf: clusterRenderer(template, tokenKey, classroom),
         labsDone: (student) => labsDone(results.lister.get(`${clusterName(name, student)}-results`, namespace), classroom.spec.labs),
-        idleTimeout_ms: parseDuration(classroom.spec.idleTimeout)!,
-        now_ms: clock.now(),
+        idleTimeoutMs: parseDuration(classroom.spec.idleTimeout)!,
+        nowMs: clock.now(),
       });
       if (!semanticEqual(plan.status, classroom.status)) {
         const body = { metadata: { resourceVersion: classroom.metadata.resourceVersion }, status: plan.status };
         await client.patch(Classrooms, name, { type: "merge", body }, { namespace, subresource: "status" });
       }
       await applyPlan(context, classroom, plan);
-      return plan.requeueAfter_ms === undefined ? undefined : { requeueAfter_ms: plan.requeueAfter_ms };
+      return plan.requeueAfterMs === undefined ? undefined : { requeueAfterMs: plan.requeueAfterMs };
     },
   });
   controller.watch(classrooms, selfKey);
-  controller.watch(sets, controllerKey(Classrooms), { debounce_ms: DEBOUNCE_MS });
-  controller.watch(results, controllerKey(Classrooms), { debounce_ms: DEBOUNCE_MS });
+  controller.watch(sets, controllerKey(Classrooms), { debounceMs: DEBOUNCE_MS });
+  controller.watch(results, controllerKey(Classrooms), { debounceMs: DEBOUNCE_MS });
   return controller;
 }
 

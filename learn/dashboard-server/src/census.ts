@@ -4,7 +4,7 @@ import type { Sources } from "./collector.ts";
 import type { UnlistedPod } from "./unlisted-pods.ts";
 
 /** `flotilla why` reads each example from the API. */
-const EXAMPLES_MAX = 20;
+const MAX_EXAMPLES = 20;
 
 /**
  * Summarizes a cluster with hollow nodes from what the watches have seen. No selector finds the nodes and pods that aren't ready, and
@@ -55,7 +55,7 @@ class Examples {
 
   add(category: string, name: string): void {
     this.count++;
-    if (this.first.size < EXAMPLES_MAX && !this.first.has(category)) this.first.set(category, name);
+    if (this.first.size < MAX_EXAMPLES && !this.first.has(category)) this.first.set(category, name);
   }
 
   names(): string[] {

@@ -25,7 +25,7 @@ export interface Sources {
   /** Whether a drill is running. */
   isLocked(): boolean;
   /** Start time of this flotillad in Unix milliseconds. Older events from sources with a history are ignored. */
-  since_ms: number;
+  sinceMs: number;
 }
 export type NodeState = Omit<NodeEntry, "role" | "state">;
 
@@ -41,17 +41,17 @@ export interface AnyCluster {
 /**
  * Polls one aspect of the cluster. Invariants:
  * 1. Calls of `poll` are serialized. A collector that hangs only delays itself.
- * 2. Anything that costs CPU in the cluster is polled only while the dashboard is open (`watched_ms`), or rarely (`idle_ms`).
+ * 2. Anything that costs CPU in the cluster is polled only while the dashboard is open (`watchedMs`), or rarely (`idleMs`).
  */
 export interface Collector<C = AnyCluster> {
   name: string;
   /** Poll interval while the dashboard is open, and for a while after activity. */
-  watched_ms: number;
+  watchedMs: number;
   /** Poll interval otherwise. If undefined, it only polls while the dashboard is open. */
-  idle_ms: number | undefined;
+  idleMs: number | undefined;
   /** @throws Error if the source is currently unavailable */
   poll(cluster: C): Promise<void> | void;
-  /** Called when the dashboard is no longer open, if `idle_ms` is undefined. */
+  /** Called when the dashboard is no longer open, if `idleMs` is undefined. */
   suspend?(): void;
   close?(): void;
 }

@@ -17,11 +17,11 @@ export const parseEndpointCounts = (metrics: string): EndpointCount[] =>
   [...metrics.matchAll(SAMPLE)].map(([, service = "", endpoint = "", value]) => ({ service, endpoint, value: Number(value) }));
 
 /** Returns the connections per second between two readings of one kube-proxy's counters. A counter that has decreased was reset. */
-export function ratesBetween(before: readonly EndpointCount[], after: readonly EndpointCount[], interval_ms: number): EndpointCount[] {
+export function ratesBetween(before: readonly EndpointCount[], after: readonly EndpointCount[], intervalMs: number): EndpointCount[] {
   const previous = new Map(before.map(({ service, endpoint, value }) => [`${service} ${endpoint}`, value]));
   return after.map(({ service, endpoint, value }) => {
     const old = previous.get(`${service} ${endpoint}`) ?? 0;
-    return { service, endpoint, value: ((value >= old ? value - old : value) * 1000) / interval_ms };
+    return { service, endpoint, value: ((value >= old ? value - old : value) * 1000) / intervalMs };
   });
 }
 

@@ -14,7 +14,7 @@ import type { FormatCommand } from "./command-routes.ts";
 import { HtmlPage, NotFoundError, type RouteHandler } from "./http/handler.ts";
 
 /** Longer logs are truncated to their tail. */
-const TEXT_MAX = 200_000;
+const MAX_TEXT = 200_000;
 
 type Running = NonNullable<ExperimentRun["running"]>;
 interface ExperimentText {
@@ -67,7 +67,7 @@ export function experimentRoutes({ clock, layout, install, formatCommand }: Expe
       if (first) starting = undefined;
       if (starting) return { running: starting, text: "" };
       const log = join(runningDir, "last.log");
-      const text = existsSync(log) ? readFileSync(log, "utf8").slice(-TEXT_MAX) : "";
+      const text = existsSync(log) ? readFileSync(log, "utf8").slice(-MAX_TEXT) : "";
       const view = readView(join(runningDir, "last.view"));
       return { ...(first && { running: { experiment: first.experiment, since: first.since } }), text, ...(view && { view }) };
     },

@@ -21,19 +21,19 @@ test("formats lines of every log format", () => {
     time: time(1),
     component: "etcd",
     msg: "slow disk",
-    took_ms: 300,
+    tookMs: 300,
     error: { type: "Error", message: "late", stack: "at …" },
   };
   const log = [
     "cut off at the start",
     JSON.stringify(entry),
-    `${time(2)} stderr F ${JSON.stringify({ ...entry, level: "info", took_ms: undefined })}`,
+    `${time(2)} stderr F ${JSON.stringify({ ...entry, level: "info", tookMs: undefined })}`,
     JSON.stringify({ log: "from Docker\n", stream: "stdout", time: time(3) }),
     "    at a line of its own",
   ].join("\n");
   assert.deepEqual(linesUntil(log, second(9), 9), [
     { at: 0, text: "cut off at the start" },
-    { at: second(1), text: "warn: slow disk took_ms=300 error=late" },
+    { at: second(1), text: "warn: slow disk tookMs=300 error=late" },
     { at: second(2), text: "slow disk error=late" },
     { at: second(3), text: "from Docker" },
     { at: second(3), text: "    at a line of its own" },

@@ -92,7 +92,7 @@ export class Observer {
       isWatched: () => this.poller.isWatched,
       isDisrupted: () => this.poller.isDisrupted,
       isLocked: () => this.isLocked(),
-      since_ms: clock.now(),
+      sinceMs: clock.now(),
     };
     this.poller.start(make(sources), cluster);
   }
@@ -105,8 +105,8 @@ export class Observer {
 
   private changed(): void {
     if (this.timer) return;
-    const frame_ms = Math.max(FRAME_MS, this.live.table.size * FRAME_MS_PER_ENTRY);
-    this.timer = this.deps.clock.setTimeout(() => this.flush(), frame_ms * this.poller.intervalFactor);
+    const frameMs = Math.max(FRAME_MS, this.live.table.size * FRAME_MS_PER_ENTRY);
+    this.timer = this.deps.clock.setTimeout(() => this.flush(), frameMs * this.poller.intervalFactor);
   }
 
   private flush(): void {

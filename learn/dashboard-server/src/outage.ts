@@ -6,7 +6,7 @@ const MIN_TIMEOUT_MS = 100;
 const LAST_WRITES = 20;
 
 interface Attempt {
-  start_ms: number;
+  startMs: number;
   hasFailed: boolean;
 }
 
@@ -17,7 +17,7 @@ interface Attempt {
 export class OutageDetector {
   private readonly attempts = new Set<Attempt>();
   private readonly report: (ok: boolean, at: number) => void;
-  private durations_ms: number[] = [];
+  private durationsMs: number[] = [];
   /** When the current outage began. */
   since: number | undefined;
 
@@ -26,7 +26,7 @@ export class OutageDetector {
   }
 
   begin(now: number): { done(now: number): void; failed(): void } {
-    const attempt: Attempt = { start_ms: now, hasFailed: false };
+    const attempt: Attempt = { startMs: now, hasFailed: false };
     this.attempts.add(attempt);
     return {
       done: (at) => this.succeeded(attempt, at),
@@ -39,27 +39,27 @@ export class OutageDetector {
   /** Checks whether an outage has started. */
   check(now: number): void {
     // Before the first success, the cluster may just be starting.
-    if (this.since !== undefined || this.durations_ms.length === 0) return;
-    const timeout_ms = Math.max(MIN_TIMEOUT_MS, 2 * Math.max(...this.durations_ms));
-    const failed = [...this.attempts].find(({ start_ms, hasFailed }) => hasFailed || now - start_ms > timeout_ms);
+    if (this.since !== undefined || this.durationsMs.length === 0) return;
+    const timeoutMs = Math.max(MIN_TIMEOUT_MS, 2 * Math.max(...this.durationsMs));
+    const failed = [...this.attempts].find(({ startMs, hasFailed }) => hasFailed || now - startMs > timeoutMs);
     if (!failed) return;
-    this.since = failed.start_ms;
-    this.report(false, failed.start_ms);
+    this.since = failed.startMs;
+    this.report(false, failed.startMs);
   }
 
   /** Resets the detector. Nothing is known about the time until the next attempt. */
   reset(): void {
     this.attempts.clear();
-    this.durations_ms = [];
+    this.durationsMs = [];
     this.since = undefined;
   }
 
-  private succeeded({ start_ms }: Attempt, now: number): void {
+  private succeeded({ startMs }: Attempt, now: number): void {
     this.check(now);
     // Earlier attempts may be stuck in a paused server, and no longer matter.
     this.attempts.clear();
     if (this.since !== undefined) this.report(true, now);
-    else this.durations_ms = [...this.durations_ms.slice(1 - LAST_WRITES), now - start_ms];
+    else this.durationsMs = [...this.durationsMs.slice(1 - LAST_WRITES), now - startMs];
     this.since = undefined;
   }
 }

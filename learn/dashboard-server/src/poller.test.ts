@@ -7,12 +7,12 @@ import { Poller } from "./poller.ts";
 
 const CLUSTER = {} as AnyCluster; // the collectors of this test don't use it
 
-function counting(idle_ms: number | undefined, poll = () => {}) {
+function counting(idleMs: number | undefined, poll = () => {}) {
   const seen = { polls: 0, suspensions: 0 };
   const collector: Collector = {
     name: "test",
-    watched_ms: 100,
-    idle_ms,
+    watchedMs: 100,
+    idleMs,
     poll: () => {
       seen.polls++;
       return poll();

@@ -18,7 +18,7 @@ export class Poller {
   private readonly pace: () => number;
   private readonly stopped = new AbortController();
   private watchers = 0;
-  private boosted_ms = Number.NEGATIVE_INFINITY;
+  private boostedMs = Number.NEGATIVE_INFINITY;
   /** Aborted to wake the collectors when they should poll faster. */
   private wakeup = new AbortController();
 
@@ -30,11 +30,11 @@ export class Poller {
   }
 
   get isWatched(): boolean {
-    return this.watchers > 0 || this.clock.monotonic() - this.boosted_ms < DISRUPTION_WINDOW_MS;
+    return this.watchers > 0 || this.clock.monotonic() - this.boostedMs < DISRUPTION_WINDOW_MS;
   }
 
   get isDisrupted(): boolean {
-    return this.clock.monotonic() - this.boosted_ms < BURST_MS;
+    return this.clock.monotonic() - this.boostedMs < BURST_MS;
   }
 
   /** Registers a viewer. Returns a function that unregisters it. */
@@ -52,7 +52,7 @@ export class Poller {
   /** Temporarily polls faster after an event in the cluster. */
   boost(): void {
     const wasIdle = !this.isWatched || this.intervalFactor > 1;
-    this.boosted_ms = this.clock.monotonic();
+    this.boostedMs = this.clock.monotonic();
     if (wasIdle) this.wake();
   }
 
@@ -74,11 +74,11 @@ export class Poller {
   private async run<C>(collector: Collector<C>, cluster: () => C | undefined): Promise<void> {
     let isSuspended = true;
     while (!this.stopped.signal.aborted) {
-      const { watched_ms, idle_ms } = collector;
-      const isActive = idle_ms === undefined ? this.watchers > 0 : this.isWatched;
-      const period_ms = isActive ? watched_ms : idle_ms;
+      const { watchedMs, idleMs } = collector;
+      const isActive = idleMs === undefined ? this.watchers > 0 : this.isWatched;
+      const periodMs = isActive ? watchedMs : idleMs;
       const running = cluster();
-      if (period_ms !== undefined && running) {
+      if (periodMs !== undefined && running) {
         isSuspended = false;
         try {
           await collector.poll(running);
@@ -89,7 +89,7 @@ export class Poller {
         isSuspended = true;
         collector.suspend?.();
       }
-      await sleep(this.clock, period_ms === undefined ? SUSPEND_MS : period_ms * this.intervalFactor, this.wakeup.signal);
+      await sleep(this.clock, periodMs === undefined ? SUSPEND_MS : periodMs * this.intervalFactor, this.wakeup.signal);
     }
     collector.close?.();
   }

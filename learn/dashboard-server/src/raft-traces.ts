@@ -3,18 +3,18 @@ import type { LiveTable, RaftRecord } from "@flotilla/recording";
 /** Reports the records of the etcd members' Raft traces, each of them once. */
 export class RaftTraces {
   private readonly live: LiveTable;
-  private readonly since_ms: number;
+  private readonly sinceMs: number;
   private readonly sequences = new Map<string, number>();
 
-  /** @param since_ms older records are ignored, because an earlier observer has reported them */
-  constructor(live: LiveTable, since_ms: number) {
+  /** @param sinceMs older records are ignored, because an earlier observer has reported them */
+  constructor(live: LiveTable, sinceMs: number) {
     this.live = live;
-    this.since_ms = since_ms;
+    this.sinceMs = sinceMs;
   }
 
   /** The sequence number after which this member's records are new. Sequence numbers are at least their time in Unix microseconds. */
   position(node: string): number {
-    return this.sequences.get(node) ?? Math.floor(this.since_ms) * 1000 - 1;
+    return this.sequences.get(node) ?? Math.floor(this.sinceMs) * 1000 - 1;
   }
 
   report(node: string, { trace, voters }: { trace: RaftRecord[]; voters: string[] }): void {

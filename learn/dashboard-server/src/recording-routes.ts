@@ -14,7 +14,7 @@ export interface RecordingRouteDeps {
 }
 
 /** A longer export would be slow to create and to open. */
-const FILE_MS_MAX = 3_600_000;
+const MAX_FILE_MS = 3_600_000;
 
 /** Routes that read the current state and the recording. */
 export function recordingRoutes({ clock, live, recording, save, cluster }: RecordingRouteDeps): Record<string, RouteHandler> {
@@ -41,8 +41,8 @@ export function recordingRoutes({ clock, live, recording, save, cluster }: Recor
     },
     "GET file": async (query) => {
       const to = Math.min(time(query, "to", clock.now()), clock.now());
-      const from = time(query, "from", to - FILE_MS_MAX);
-      if (to - from > FILE_MS_MAX) throw new UsageError("an export covers at most one hour");
+      const from = time(query, "from", to - MAX_FILE_MS);
+      if (to - from > MAX_FILE_MS) throw new UsageError("an export covers at most one hour");
       const name = `${cluster()}-${new Date(to).toISOString().slice(0, 19).replaceAll(":", "-")}.html`;
       return new HtmlPage(await save(await recording.excerpt(from, to)), name);
     },

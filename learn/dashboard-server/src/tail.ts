@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 
-const READ_BYTES_MAX = 1024 * 1024;
+const MAX_READ_BYTES = 1024 * 1024;
 
 /** Follows a log file, also across rotation. */
 export class Tail {
@@ -26,7 +26,7 @@ export class Tail {
       this.at = size;
       this.rest = "";
     }
-    const length = Math.min(size - this.at, READ_BYTES_MAX);
+    const length = Math.min(size - this.at, MAX_READ_BYTES);
     if (length <= 0) {
       if (inodeOf(this.path) !== ino) this.close();
       return [];

@@ -8,8 +8,8 @@ import type { WebSocket } from "ws";
 import { hostEnvironment } from "./cli-wrapper.ts";
 
 /** Backpressure limit. Above it, the terminal's output is paused. */
-const UNREAD_BYTES_MAX = 1024 * 1024;
-const SIZE_MAX = 1000;
+const MAX_UNREAD_BYTES = 1024 * 1024;
+const MAX_SIZE = 1000;
 /** Prefers bash if the image has it. */
 const POD_SHELL = "command -v bash >/dev/null && exec bash; exec sh";
 
@@ -39,12 +39,12 @@ export function openTerminal(deps: TerminalDeps, socket: WebSocket, query: URLSe
     return socket.close();
   }
   const resize = (columns: number, rows: number) => {
-    const isSize = [columns, rows].every((value) => Number.isInteger(value) && value > 0 && value <= SIZE_MAX);
+    const isSize = [columns, rows].every((value) => Number.isInteger(value) && value > 0 && value <= MAX_SIZE);
     if (isSize && child.pid) void resizeTerminal(deps.clock, child.pid, columns, rows);
   };
   const show = (data: Buffer) => {
-    socket.send(data, () => socket.bufferedAmount <= UNREAD_BYTES_MAX && child.stdout?.resume());
-    if (socket.bufferedAmount > UNREAD_BYTES_MAX) child.stdout?.pause();
+    socket.send(data, () => socket.bufferedAmount <= MAX_UNREAD_BYTES && child.stdout?.resume());
+    if (socket.bufferedAmount > MAX_UNREAD_BYTES) child.stdout?.pause();
   };
   child.stdout?.on("data", show);
   child.stderr?.on("data", show);

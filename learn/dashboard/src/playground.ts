@@ -24,7 +24,7 @@ document.documentElement.toggleAttribute("data-embedded", isEmbedded);
 
 const cluster = workerDeps({
   worker,
-  real_ms: () => performance.now(),
+  realMs: () => performance.now(),
   now: browser.now(),
   begin: {
     labs: urlOf("labs.json"),

@@ -17,7 +17,7 @@ const labs = `data:application/json,${encodeURIComponent(await gunzipElement("#l
 
 const cluster = workerDeps({
   worker,
-  real_ms: () => performance.now(),
+  realMs: () => performance.now(),
   now: browser.now(),
   begin: { saved, labs },
   savedPage: async () => html.replace(saved, "RECORDING"),

@@ -71,9 +71,9 @@ async function checkScene(page: Page, { name, size = SIZE, isMain, prepare, show
 
 /** This must come after the page has loaded, because Playwright's clock replaces `setTimeout` while it loads. */
 function dropLongTimers(page: Page): Promise<void> {
-  return page.evaluate((endless_ms) => {
+  return page.evaluate((endlessMs) => {
     const { setTimeout } = globalThis;
-    const shortOnly = (run: () => void, ms = 0, ...more: []) => (ms < endless_ms ? setTimeout(run, ms, ...more) : 0);
+    const shortOnly = (run: () => void, ms = 0, ...more: []) => (ms < endlessMs ? setTimeout(run, ms, ...more) : 0);
     globalThis.setTimeout = shortOnly as typeof setTimeout;
   }, ENDLESS_MS);
 }

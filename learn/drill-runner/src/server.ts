@@ -8,7 +8,7 @@ import { problemOf } from "./errors.ts";
 
 const POLL_INTERVAL_MS = 500;
 /** The fields of a view that change with time alone. A UI advances them with its own clock. */
-const CLOCKS = new Set(["elapsed_ms", "remaining_ms"]);
+const CLOCKS = new Set(["elapsedMs", "remainingMs"]);
 
 /** Streams the state of the drills to a UI, regardless of who started them, and executes its commands. */
 export class DrillServer {

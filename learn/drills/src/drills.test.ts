@@ -144,16 +144,16 @@ describe("the generator", () => {
 });
 
 const MINUTE_MS = 60_000;
-const PASS: DrillEvent = { type: "checked", since_ms: 0 };
+const PASS: DrillEvent = { type: "checked", sinceMs: 0 };
 
 /** Returns a journal with one entry a minute. */
 function journalOf(causes: string[], ...events: DrillEvent[]): DrillEntry[] {
   const started: DrillEvent = { type: "drill-started", run: "1", student: "Ana", seed: 1, level: 1, causes };
-  return [started, ...events].map((event, i) => ({ ...event, at_ms: i * MINUTE_MS }));
+  return [started, ...events].map((event, i) => ({ ...event, atMs: i * MINUTE_MS }));
 }
 
 describe("scoring", () => {
-  const hint: DrillEvent = { type: "hinted", since_ms: 0, cause: "a" };
+  const hint: DrillEvent = { type: "hinted", sinceMs: 0, cause: "a" };
   const answer = (...causes: string[]): DrillEvent => ({ type: "answered", causes });
   const CASES: [title: string, events: DrillEvent[], outcome: string, points: number][] = [
     ["both causes named", [PASS, answer("b", "a")], "solved", 100],
@@ -162,7 +162,7 @@ describe("scoring", () => {
     ["all choices named", [PASS, answer("a", "b", "c", "d", "e")], "misdiagnosed", 70],
     ["a second answer", [PASS, answer("c"), answer("a", "b")], "misdiagnosed", 70],
     ["an answer before the repair", [answer("a", "b")], "broken", 100],
-    ["hints that outlast a reset", [hint, { type: "reset", since_ms: 0 }, hint, PASS, answer("a", "b")], "solved", 80],
+    ["hints that outlast a reset", [hint, { type: "reset", sinceMs: 0 }, hint, PASS, answer("a", "b")], "solved", 80],
     ["a check with symptoms", [{ ...PASS, failed: "symptoms" }, PASS, answer("a", "b")], "solved", 100],
     ["a rejected shortcut", [{ ...PASS, failed: "safeguards" }, PASS, answer("a", "b")], "solved", 95],
     ["a repair after giving up", [{ type: "gave-up" }, PASS, answer("a", "b")], "gave-up", 0],
@@ -184,11 +184,7 @@ describe("the view", () => {
 
   test("says nothing about the cause of a broken cluster, except in hints that were bought", () => {
     assert.ok(!JSON.stringify(viewOf({ ...record, entries: journalOf([name]) }, "en", 0)).includes(name));
-    const { hints, hasMoreHints } = viewOf(
-      { ...record, entries: journalOf([name], { type: "hinted", since_ms: 0, cause: name }) },
-      "en",
-      0,
-    );
+    const { hints, hasMoreHints } = viewOf({ ...record, entries: journalOf([name], { type: "hinted", sinceMs: 0, cause: name }) }, "en", 0);
     assert.deepEqual({ hints, hasMoreHints }, { hints: [`First of ${name}`], hasMoreHints: true });
   });
 
@@ -202,8 +198,8 @@ describe("the view", () => {
   });
 
   test("the debrief has the learner's actions in order, without those of grading", () => {
-    const entries = journalOf([name], { type: "checked", since_ms: 50_000, failed: "restart" }, { type: "gave-up" });
-    const actions = [10_000, 55_000, 70_000].map((at_ms) => ({ at_ms, text: `at ${at_ms}` }));
+    const entries = journalOf([name], { type: "checked", sinceMs: 50_000, failed: "restart" }, { type: "gave-up" });
+    const actions = [10_000, 55_000, 70_000].map((atMs) => ({ atMs, text: `at ${atMs}` }));
     const view = viewOf({ ...record, entries, actions }, "en", 0);
     assert.ok(view.state === "finished");
     assert.deepEqual(
@@ -227,7 +223,7 @@ describe("an exam", () => {
     const open = journalOf(["b"]);
     assert.equal(deadlineOf(second, replayDrill(open)), 58 * MINUTE_MS);
     assert.equal(examViewOf(second, replayDrill(open), MINUTE_MS).result, undefined);
-    const late = replayDrill([...open, { type: "timed-out", at_ms: 58 * MINUTE_MS }]);
+    const late = replayDrill([...open, { type: "timed-out", atMs: 58 * MINUTE_MS }]);
     assert.deepEqual(examViewOf(second, late, 99 * MINUTE_MS).result, { percent: 20, passed: false });
   });
 });

@@ -14,7 +14,7 @@ export interface Exam {
   seed: number;
   draws: Draw[];
   /** The drills before the current one. */
-  done: { points: number; elapsed_ms: number }[];
+  done: { points: number; elapsedMs: number }[];
 }
 
 /** Plans an exam in which no cause occurs twice. Returns undefined if too few causes fit the cluster. */
@@ -31,29 +31,29 @@ export function planExam(catalog: Catalog, seed: number, topic: Topic | undefine
 }
 
 /** Returns the exam with the current drill among those that are done. */
-export const advanceExam = (exam: Exam, current: Attempt, now_ms: number): Exam => ({
+export const advanceExam = (exam: Exam, current: Attempt, nowMs: number): Exam => ({
   ...exam,
-  done: [...exam.done, { points: pointsOf(current), elapsed_ms: elapsedOf(current, now_ms) }],
+  done: [...exam.done, { points: pointsOf(current), elapsedMs: elapsedOf(current, nowMs) }],
 });
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
 /** Returns the time at which the current drill times out. */
 export const deadlineOf = ({ done }: Exam, { started }: Attempt): number =>
-  started.at_ms + LIMIT_MS - sum(done.map(({ elapsed_ms }) => elapsed_ms));
+  started.atMs + LIMIT_MS - sum(done.map(({ elapsedMs }) => elapsedMs));
 
-export function examViewOf(exam: Exam, current: Attempt, now_ms: number): ExamView {
+export function examViewOf(exam: Exam, current: Attempt, nowMs: number): ExamView {
   const isFinished = current.progress.state === "finished";
-  const points = (isFinished ? advanceExam(exam, current, now_ms) : exam).done.map((drill) => drill.points);
-  const remaining_ms = Math.max(0, deadlineOf(exam, current) - current.started.at_ms - elapsedOf(current, now_ms));
+  const points = (isFinished ? advanceExam(exam, current, nowMs) : exam).done.map((drill) => drill.points);
+  const remainingMs = Math.max(0, deadlineOf(exam, current) - current.started.atMs - elapsedOf(current, nowMs));
   const count = exam.draws.length;
   const percent = Math.round(sum(points) / count);
-  const isOver = isFinished && (points.length === count || remaining_ms === 0);
+  const isOver = isFinished && (points.length === count || remainingMs === 0);
   return {
     seed: exam.seed,
     number: exam.done.length + 1,
     count,
-    remaining_ms,
+    remainingMs,
     points,
     ...(isOver && { result: { percent, passed: percent >= PASS_PERCENT } }),
   };

@@ -23,7 +23,7 @@ export interface Draw {
 }
 
 /** Seeds are short enough to dictate to a class. */
-export const SEED_MAX = 999_999;
+export const MAX_SEED = 999_999;
 
 /** A fixture with the variables for its scripts and texts. */
 export type Bound<T> = T & { variables: Variables };
@@ -44,7 +44,7 @@ export interface Drill extends Draw {
 const CAUSE_COUNTS: Record<Level, number[]> = { 1: [1], 2: [1, 2], 3: [2, 3] };
 const CHOICE_COUNT = 8;
 /** Bounds the search for a drill that fits a cluster. */
-const SEEDS_TRIED_MAX = 500;
+const MAX_SEEDS_TRIED = 500;
 
 const nameOf = ({ name }: { name: string }): string => name;
 
@@ -89,8 +89,8 @@ export const fits = (needs: Needs, cluster: Needs): boolean =>
  */
 export function findDraw(catalog: Catalog, from: Draw, isAcceptable: (cause: Cause) => boolean): Draw | undefined {
   const random = randomFor(from.seed, "search");
-  for (let tried = 0; tried < SEEDS_TRIED_MAX; tried++) {
-    const draw = { ...from, seed: randomInt(random, SEED_MAX + 1) };
+  for (let tried = 0; tried < MAX_SEEDS_TRIED; tried++) {
+    const draw = { ...from, seed: randomInt(random, MAX_SEED + 1) };
     const causes = pickCauses(catalog, draw);
     if (causes.length > 0 && causes.every(isAcceptable)) return draw;
   }

@@ -12,7 +12,7 @@ export {
   type Stage,
   type Variables,
 } from "./format.ts";
-export { areCompatible, type Bound, type Draw, type Drill, drillOf, findDraw, fits, needsOf, pickCauses, SEED_MAX } from "./generate.ts";
+export { areCompatible, type Bound, type Draw, type Drill, drillOf, findDraw, fits, MAX_SEED, needsOf, pickCauses } from "./generate.ts";
 export { changedSince, deletedSince, INVENTORIED, type Inventory, inventoryOf, promotedSince, userObjectsOf } from "./inventory.ts";
 export { type Attempt, type DrillEntry, type DrillEvent, elapsedOf, type Outcome, POINTS, pointsOf, replayDrill } from "./journal.ts";
 export { type CheckResult, causesWithHints, topicRowsOf, viewOf } from "./present.ts";

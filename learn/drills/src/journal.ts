@@ -15,15 +15,15 @@ export interface Started extends Draw {
 
 export type DrillEvent =
   | Started
-  /** @param since_ms here and below, when the command began. What happened to the cluster since then wasn't the learner's doing */
-  | { type: "hinted"; since_ms: number; cause: string }
+  /** @param sinceMs here and below, when the command began. What happened to the cluster since then wasn't the learner's doing */
+  | { type: "hinted"; sinceMs: number; cause: string }
   /** @param failed the stage at which grading has failed, if any */
-  | { type: "checked"; since_ms: number; failed?: Stage }
-  | { type: "reset"; since_ms: number }
+  | { type: "checked"; sinceMs: number; failed?: Stage }
+  | { type: "reset"; sinceMs: number }
   | { type: "answered"; causes: string[] }
   | { type: "gave-up" | "timed-out" };
 
-export type DrillEntry = { at_ms: number } & DrillEvent;
+export type DrillEntry = { atMs: number } & DrillEvent;
 
 export type Outcome = "solved" | "misdiagnosed" | "gave-up" | "timed-out";
 
@@ -35,10 +35,10 @@ export type Outcome = "solved" | "misdiagnosed" | "gave-up" | "timed-out";
 export type Progress =
   | { state: "broken" }
   | { state: "repaired" }
-  | { state: "finished"; outcome: Outcome; wasRepaired: boolean; named: string[]; at_ms: number };
+  | { state: "finished"; outcome: Outcome; wasRepaired: boolean; named: string[]; atMs: number };
 
 export interface Attempt {
-  started: Started & { at_ms: number };
+  started: Started & { atMs: number };
   progress: Progress;
   /** The cause of each hint that was read, in order. */
   hinted: string[];
@@ -59,7 +59,7 @@ function apply(attempt: Attempt, entry: DrillEntry): Attempt {
   if (state === "finished") return attempt;
   const finish = (outcome: Outcome, named: string[]): Attempt => ({
     ...attempt,
-    progress: { state: "finished", outcome, wasRepaired: state === "repaired", named, at_ms: entry.at_ms },
+    progress: { state: "finished", outcome, wasRepaired: state === "repaired", named, atMs: entry.atMs },
   });
   switch (entry.type) {
     case "hinted":
@@ -96,5 +96,5 @@ export function pointsOf({ started, progress, hinted, rejections }: Attempt): nu
   return Math.max(0, POINTS.repair + diagnosis - penalty);
 }
 
-export const elapsedOf = ({ started, progress }: Attempt, now_ms: number): number =>
-  (progress.state === "finished" ? progress.at_ms : now_ms) - started.at_ms;
+export const elapsedOf = ({ started, progress }: Attempt, nowMs: number): number =>
+  (progress.state === "finished" ? progress.atMs : nowMs) - started.atMs;

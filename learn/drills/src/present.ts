@@ -27,7 +27,7 @@ export interface DrillRecord {
   exam: Exam | undefined;
 }
 
-export function viewOf(record: DrillRecord, language: Language, now_ms: number): DrillView {
+export function viewOf(record: DrillRecord, language: Language, nowMs: number): DrillView {
   const { drill, lastCheck, exam } = record;
   const attempt = replayDrill(record.entries);
   const { progress, hinted } = attempt;
@@ -35,12 +35,12 @@ export function viewOf(record: DrillRecord, language: Language, now_ms: number):
     seed: drill.seed,
     level: drill.level,
     ...(drill.topic && { topic: drill.topic }),
-    ...(exam ? { exam: examViewOf(exam, attempt, now_ms) } : { command: commandOf(record) }),
+    ...(exam ? { exam: examViewOf(exam, attempt, nowMs) } : { command: commandOf(record) }),
     namespace: drill.namespace,
     ticket: drill.symptoms.map(({ ticket, variables }) => fillText(ticket[language], variables)),
     application: fillText(drill.application.description[language], drill.application.variables),
-    started_ms: attempt.started.at_ms,
-    elapsed_ms: elapsedOf(attempt, now_ms),
+    startedMs: attempt.started.atMs,
+    elapsedMs: elapsedOf(attempt, nowMs),
     points: pointsOf(attempt),
     hints: hinted.flatMap((name, i) => hintOf(drill, name, countOf(name, hinted.slice(0, i)), language)),
     hasMoreHints: !exam && progress.state === "broken" && causesWithHints(drill, attempt).length > 0,
@@ -82,8 +82,7 @@ function scriptOf(script: string, { variables }: Bound<Cause>, { library }: Dril
 }
 
 function debriefOf({ drill, entries, actions }: DrillRecord, named: readonly string[], language: Language): Debrief {
-  const isByLearner = ({ at_ms }: Action) =>
-    !entries.some((entry) => "since_ms" in entry && entry.since_ms < at_ms && at_ms <= entry.at_ms);
+  const isByLearner = ({ atMs }: Action) => !entries.some((entry) => "sinceMs" in entry && entry.sinceMs < atMs && atMs <= entry.atMs);
   const isTrue = (name: string) => drill.causes.some((cause) => cause.name === name);
   return {
     causes: drill.causes.toReversed().map((cause) => ({
@@ -96,15 +95,15 @@ function debriefOf({ drill, entries, actions }: DrillRecord, named: readonly str
       source: cause.source,
     })),
     wrongChoices: drill.choices.filter(({ name }) => named.includes(name) && !isTrue(name)).map((cause) => titleOf(cause, language)),
-    actions: [...actions.filter(isByLearner), ...entries.flatMap(actionOf)].sort((a, b) => a.at_ms - b.at_ms),
+    actions: [...actions.filter(isByLearner), ...entries.flatMap(actionOf)].sort((a, b) => a.atMs - b.atMs),
   };
 }
 
 function actionOf(entry: DrillEntry): Action[] {
-  const { at_ms } = entry;
-  if (entry.type === "hinted") return [{ at_ms, text: "drill hint" }];
-  if (entry.type === "reset") return [{ at_ms, text: "drill reset" }];
-  return entry.type === "checked" ? [{ at_ms, text: "drill check", ...(entry.failed && { failed: true }) }] : [];
+  const { atMs } = entry;
+  if (entry.type === "hinted") return [{ atMs, text: "drill hint" }];
+  if (entry.type === "reset") return [{ atMs, text: "drill reset" }];
+  return entry.type === "checked" ? [{ atMs, text: "drill check", ...(entry.failed && { failed: true }) }] : [];
 }
 
 /** Returns the topics that have causes, with the learner's progress. */

@@ -61,8 +61,8 @@ export type DrillView = {
   ticket: string[];
   /** How the application works, and what a repair must respect. */
   application: string;
-  started_ms: number;
-  elapsed_ms: number;
+  startedMs: number;
+  elapsedMs: number;
   /** The final score, or the best that is still possible. */
   points: number;
   hints: string[];
@@ -82,7 +82,7 @@ export interface ExamView {
   /** The current drill, starting at 1. */
   number: number;
   count: number;
-  remaining_ms: number;
+  remainingMs: number;
   /** The score of each finished drill. */
   points: number[];
   /** Set when the exam is over. */
@@ -107,7 +107,7 @@ export interface Debrief {
 }
 
 export interface Action {
-  at_ms: number;
+  atMs: number;
   /** Plain text, such as "patch networkpolicies/checkout". */
   text: string;
   failed?: true;

@@ -1,6 +1,6 @@
 import { type Condition, type Event, findCondition, type KubeObject } from "@flotilla/api";
 import type { Evidence } from "./rule.ts";
-import { eventTime_ms, refOf } from "./snapshot.ts";
+import { eventTimeMs, refOf } from "./snapshot.ts";
 
 type WithConditions = KubeObject & { status?: { conditions?: readonly Condition[] } };
 
@@ -10,7 +10,7 @@ export function conditionOf(object: KubeObject, type: string): Evidence[] {
   if (!condition) return [];
   const { status, reason, message, lastTransitionTime } = condition;
   const text = [status, reason, message].filter(Boolean).join(", ");
-  return [{ kind: "condition", of: refOf(object), name: type, text, ...(lastTransitionTime && { at_ms: Date.parse(lastTransitionTime) }) }];
+  return [{ kind: "condition", of: refOf(object), name: type, text, ...(lastTransitionTime && { atMs: Date.parse(lastTransitionTime) }) }];
 }
 
 export const eventOf = (event: Event): Evidence => ({
@@ -18,7 +18,7 @@ export const eventOf = (event: Event): Evidence => ({
   of: `${event.involvedObject.kind?.toLowerCase()}/${event.involvedObject.name}`,
   name: event.reason ?? "",
   text: event.message ?? "",
-  at_ms: eventTime_ms(event),
+  atMs: eventTimeMs(event),
 });
 
 /** @param value a string, or any value to render as JSON */
@@ -30,7 +30,7 @@ export const fieldOf = (object: KubeObject, path: string, value: unknown): Evide
 });
 
 /** Lists a few names and counts the others: "a, b, c (+4)". */
-export function names(list: readonly string[], shown_max = 4): string {
-  const shown = list.slice(0, shown_max).join(", ");
-  return list.length > shown_max ? `${shown} (+${list.length - shown_max})` : shown;
+export function names(list: readonly string[], maxShown = 4): string {
+  const shown = list.slice(0, maxShown).join(", ");
+  return list.length > maxShown ? `${shown} (+${list.length - maxShown})` : shown;
 }

@@ -10,7 +10,7 @@ export interface Explanation extends Finding {
 }
 
 /** Bounds the traversal of causes: a Service may have thousands of pods. */
-const OBJECTS_MAX = 50;
+const MAX_OBJECTS = 50;
 
 /** Explains one object, then the objects that cause its problems. */
 export function explain(object: KubeObject, snapshot: ClusterSnapshot): Explanation[] {
@@ -46,7 +46,7 @@ class Session {
       for (const finding of findings(object, this.snapshot)) {
         if (finding.severity === "fact" && !(withFacts && object === first)) continue;
         this.add(object, finding);
-        if (queue.length < OBJECTS_MAX) queue.push(...(finding.because ?? []));
+        if (queue.length < MAX_OBJECTS) queue.push(...(finding.because ?? []));
       }
     }
   }

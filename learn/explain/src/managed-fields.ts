@@ -5,7 +5,7 @@ export interface Writer {
   /** "kubectl-client-side-apply" */
   name: string;
   operation: string;
-  at_ms: number;
+  atMs: number;
   /** "status" if it wrote through that subresource. */
   subresource: string | undefined;
   /** Leaf paths, such as ".spec.replicas". */
@@ -18,9 +18,9 @@ export function writersOf({ metadata }: KubeObject): Writer[] {
     .map(({ manager = "", operation = "", time = "", subresource, fieldsV1 }) => {
       const fields: string[] = [];
       eachPath((fieldsV1 ?? {}) as FieldSet, (path, hasChildren) => !hasChildren && fields.push(pathText(path)));
-      return { name: manager, operation, at_ms: Date.parse(time), subresource, fields };
+      return { name: manager, operation, atMs: Date.parse(time), subresource, fields };
     })
-    .sort((a, b) => b.at_ms - a.at_ms);
+    .sort((a, b) => b.atMs - a.atMs);
 }
 
 /** Returns the name of a manager that owns the field. @param path in the form of FieldsV1, such as ["f:spec", "f:replicas"] */

@@ -14,7 +14,7 @@ export interface Evidence {
   /** The message, as the component wrote it. */
   text: string;
   /** When it was written, in Unix milliseconds. */
-  at_ms?: number;
+  atMs?: number;
 }
 
 /** "problem" requires action, "waiting" may resolve by itself, and "fact" is informational. */

@@ -6,12 +6,12 @@ export const refOf = ({ kind, metadata }: KubeObject): string => `${kind?.toLowe
 const keyOf = (kind: string | undefined, namespace: string | undefined, name: string | undefined): string =>
   `${kind}/${namespace ?? ""}/${name}`;
 
-export const eventTime_ms = (event: Event): number =>
+export const eventTimeMs = (event: Event): number =>
   Date.parse(event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? event.metadata.creationTimestamp ?? "");
 
 /** The objects that were read from a cluster, all at about the same time. */
 export class ClusterSnapshot {
-  readonly now_ms: number;
+  readonly nowMs: number;
   /** Whether it has only some of the nodes, pods and events, because the cluster is large. */
   readonly isSample: boolean;
   private readonly kinds: ReadonlyMap<string, readonly KubeObject[]>;
@@ -20,9 +20,9 @@ export class ClusterSnapshot {
   private readonly eventsOf = new Map<string, Event[]>();
 
   /** @param kinds the objects of each kind that could be read, by the kind's name. Each object has its `kind`. */
-  constructor(kinds: ReadonlyMap<string, readonly KubeObject[]>, now_ms: number, isSample = false) {
+  constructor(kinds: ReadonlyMap<string, readonly KubeObject[]>, nowMs: number, isSample = false) {
     this.kinds = kinds;
-    this.now_ms = now_ms;
+    this.nowMs = nowMs;
     this.isSample = isSample;
     for (const object of [...kinds.values()].flat()) {
       this.byName.set(keyOf(object.kind, object.metadata.namespace, object.metadata.name), object);
@@ -33,7 +33,7 @@ export class ClusterSnapshot {
       const key = keyOf(kind, namespace, name);
       this.eventsOf.set(key, [...(this.eventsOf.get(key) ?? []), event]);
     }
-    for (const list of this.eventsOf.values()) list.sort((a, b) => eventTime_ms(b) - eventTime_ms(a));
+    for (const list of this.eventsOf.values()) list.sort((a, b) => eventTimeMs(b) - eventTimeMs(a));
   }
 
   /** Returns all objects of a kind, or undefined if they could not be read. */

@@ -123,7 +123,7 @@ async function callOf({ values, given, args, dash }: Parsed, command: Command, p
   const server = new Server(env.connect(context), {
     address: context.server,
     headers: headersOf(context, global),
-    timeout_ms: timeoutOf(global["request-timeout"]),
+    timeoutMs: timeoutOf(global["request-timeout"]),
     signal: env.signal,
     warn: (text) => env.printErr(`Warning: ${text}\n`),
   });

@@ -38,7 +38,7 @@ export interface LabRunnerConfig extends HostConfig {
   watch: boolean;
   file: string;
   /** `test`: how long a step may take after its solution. */
-  limit_ms: number;
+  limitMs: number;
 }
 
 export const HOST_FLAGS = {

@@ -31,7 +31,7 @@ await runMain(
         ...hostConfigOf(flags, moduleDir, process),
         watch: flags.watch,
         file: flags.file,
-        limit_ms: flags.limit,
+        limitMs: flags.limit,
       },
     ),
 );

@@ -8,7 +8,7 @@ import type { Lab, Step } from "./lab.ts";
 export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
   const step = lab.spec.steps[run.step];
   if (!step) return [];
-  const { at_ms } = observation;
+  const { atMs } = observation;
   const entries: Entry[] = [];
   const next: Run = { ...run, recorded: { ...run.recorded }, at: { ...run.at } };
   for (const { name, value, when } of step.record) {
@@ -19,10 +19,10 @@ export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
     const found = rounded(value.evaluate(variables));
     if (found === undefined) break;
     next.recorded[name] = found;
-    next.at[name] = (at_ms - run.started_ms) / 1000;
-    entries.push({ at_ms, type: "recorded", name, value: found });
+    next.at[name] = (atMs - run.startedMs) / 1000;
+    entries.push({ atMs, type: "recorded", name, value: found });
   }
-  if (missingIn(step, next, observation).length === 0) entries.push({ at_ms, type: "done", step: step.name });
+  if (missingIn(step, next, observation).length === 0) entries.push({ atMs, type: "done", step: step.name });
   return entries;
 }
 
@@ -45,10 +45,10 @@ export function missingIn({ record, predict, ask, done }: Step, run: Run, observ
   return missing;
 }
 
-const variablesOf = ({ started_ms, values: my, recorded, at }: Run, { at_ms, objects, ...observed }: Observation) => ({
+const variablesOf = ({ startedMs, values: my, recorded, at }: Run, { atMs, objects, ...observed }: Observation) => ({
   ...objects,
   ...observed,
-  now: (at_ms - started_ms) / 1000,
+  now: (atMs - startedMs) / 1000,
   my,
   recorded,
   at,

@@ -35,7 +35,7 @@ export interface ProbeResult {
 
 /** The cluster's observed state at one point in time. Unknown fields are omitted. */
 export interface Observation {
-  at_ms: number;
+  atMs: number;
   /** For each observed resource its objects, by plural name. */
   objects: Record<string, readonly KubeObject[]>;
   nodeStatuses?: readonly { name: string; role: string; state: string }[];

@@ -1,7 +1,7 @@
 import type { Lab } from "./lab.ts";
 
 /** An event in a run. Only the journal of these entries is stored; all other state is derived from it. */
-export type Entry = { at_ms: number } & (
+export type Entry = { atMs: number } & (
   | { type: "started"; run: string; lab: string; student: string; values: Record<string, string | number>; failoverShortcuts?: string[] }
   | { type: "answered"; question: string; value: string }
   | { type: "hinted"; step: string }
@@ -11,7 +11,7 @@ export type Entry = { at_ms: number } & (
 
 export interface Run {
   student: string;
-  started_ms: number;
+  startedMs: number;
   values: Record<string, string | number>;
   /** The cluster's failover shortcuts that were on at the start. */
   failoverShortcuts: string[];
@@ -24,11 +24,11 @@ export interface Run {
   at: Record<string, number>;
   /** How many hints were read for each step. */
   hints: Map<string, number>;
-  ended_ms: number;
+  endedMs: number;
 }
 
 /** How long the learner has taken until the last finished step, in minutes with one decimal. */
-export const minutesOf = ({ started_ms, ended_ms }: Run): number => Math.round((ended_ms - started_ms) / 6000) / 10;
+export const minutesOf = ({ startedMs, endedMs }: Run): number => Math.round((endedMs - startedMs) / 6000) / 10;
 
 /**
  * Rebuilds a run's state from its journal. Ignores entries that don't belong to the current step, because two processes may write the same
@@ -38,10 +38,10 @@ export const minutesOf = ({ started_ms, ended_ms }: Run): number => Math.round((
 export function replay(lab: Lab, entries: readonly Entry[]): Run {
   const [first, ...rest] = entries;
   if (first?.type !== "started") throw new Error("the lab journal has no start entry; restart the lab with: flotilla lab reset");
-  const { at_ms: started_ms, student, values, failoverShortcuts = [] } = first;
+  const { atMs: startedMs, student, values, failoverShortcuts = [] } = first;
   const run: Run = {
     student,
-    started_ms,
+    startedMs,
     values,
     failoverShortcuts,
     step: 0,
@@ -49,7 +49,7 @@ export function replay(lab: Lab, entries: readonly Entry[]): Run {
     recorded: {},
     at: {},
     hints: new Map(),
-    ended_ms: started_ms,
+    endedMs: startedMs,
   };
   for (const entry of rest) apply(lab, run, entry);
   return run;
@@ -70,12 +70,12 @@ function apply(lab: Lab, run: Run, entry: Entry): void {
     case "recorded":
       if (entry.name in run.recorded || !step.record.some(({ name }) => name === entry.name)) return;
       run.recorded[entry.name] = entry.value;
-      run.at[entry.name] = (entry.at_ms - run.started_ms) / 1000;
+      run.at[entry.name] = (entry.atMs - run.startedMs) / 1000;
       return;
     case "done":
       if (entry.step !== step.name) return;
       run.step++;
-      run.ended_ms = entry.at_ms;
+      run.endedMs = entry.atMs;
       return;
     case "started":
       return;

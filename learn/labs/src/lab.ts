@@ -79,7 +79,7 @@ export interface Question<E = Expression> {
 export interface Probe {
   name: string;
   /** Milliseconds between two requests. */
-  every_ms: number;
+  everyMs: number;
   /** Updates an API object, which forces an etcd write. */
   write?: true;
   /** Sends an HTTP GET to a NodePort Service in the lab's namespace. */

@@ -38,8 +38,8 @@ const pod = (name: string, ready = true) => ({
   metadata: { name },
   status: { phase: "Running", conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
 });
-const observationAt = (at_ms: number, ...pods: ReturnType<typeof pod>[]): Observation => ({ at_ms, objects: { pods } });
-const START: Entry = { at_ms: 0, type: "started", run: "1", lab: "heal", student: "ana", values: { replicas: 2 } };
+const observationAt = (atMs: number, ...pods: ReturnType<typeof pod>[]): Observation => ({ atMs, objects: { pods } });
+const START: Entry = { atMs: 0, type: "started", run: "1", lab: "heal", student: "ana", values: { replicas: 2 } };
 
 test("a run: prediction, break, measurement, question", () => {
   const journal: Entry[] = [START];
@@ -48,7 +48,7 @@ test("a run: prediction, break, measurement, question", () => {
     journal.push(...entries);
     return entries.map((entry) => (entry.type === "recorded" ? `${entry.name}=${entry.value}` : entry.type));
   };
-  const answer = (question: string, value: string) => journal.push({ at_ms: 1, type: "answered", question, value });
+  const answer = (question: string, value: string) => journal.push({ atMs: 1, type: "answered", question, value });
   assert.deepEqual(observe(observationAt(1000, pod("a"), pod("b"))), [], "nothing is predicted yet");
   answer("seconds", "2,5 s");
   assert.deepEqual(observe(observationAt(2000, pod("a"))), ["done"]);
@@ -93,7 +93,7 @@ Delete it.
 It took {{gap}} s.`,
     "en",
   );
-  const journal: Entry[] = [START, { at_ms: 1, type: "hinted", step: "predict" }];
+  const journal: Entry[] = [START, { atMs: 1, type: "hinted", step: "predict" }];
   const view = () => viewOf(LAB, guide, replay(LAB, journal), "en");
   assert.deepEqual(view(), {
     name: "heal",
@@ -111,17 +111,17 @@ It took {{gap}} s.`,
     ],
   });
   journal.push(
-    { at_ms: 2, type: "answered", question: "seconds", value: "9" },
-    { at_ms: 3, type: "done", step: "predict" },
-    { at_ms: 4, type: "recorded", name: "gone", value: 1 },
-    { at_ms: 5, type: "answered", question: "left", value: "2" },
+    { atMs: 2, type: "answered", question: "seconds", value: "9" },
+    { atMs: 3, type: "done", step: "predict" },
+    { atMs: 4, type: "recorded", name: "gone", value: 1 },
+    { atMs: 5, type: "answered", question: "left", value: "2" },
   );
   assert.deepEqual(view().steps[0]!.result, { predictions: [], explanation: "" });
   assert.deepEqual(view().steps[1]!.questions, [
     { name: "left", text: "How many are left?", choices: [], isPrediction: false, answer: "2", isWrong: true },
   ]);
   assert.equal(view().steps[1]!.result, undefined);
-  journal.push({ at_ms: 6, type: "recorded", name: "gap", value: 1.5 }, { at_ms: 90_000, type: "done", step: "break" });
+  journal.push({ atMs: 6, type: "recorded", name: "gap", value: 1.5 }, { atMs: 90_000, type: "done", step: "break" });
   assert.deepEqual(view().steps[1]!.result, {
     predictions: [{ question: "How long?", answer: "9", actual: "1.5", right: false }],
     explanation: "It took 1.5 s.",
@@ -130,8 +130,8 @@ It took {{gap}} s.`,
 });
 
 test("duplicate entries from concurrent processes count once", () => {
-  const answered: Entry = { at_ms: 1, type: "answered", question: "seconds", value: "1" };
-  const done: Entry = { at_ms: 2, type: "done", step: "predict" };
+  const answered: Entry = { atMs: 1, type: "answered", question: "seconds", value: "1" };
+  const done: Entry = { atMs: 2, type: "done", step: "predict" };
   assert.equal(replay(LAB, [START, answered, done, done]).step, 1);
 });
 
@@ -146,8 +146,8 @@ test("terminating and terminal pods don't count as ready", () => {
   const succeeded = { ...pod("b"), status: { ...pod("b").status, phase: "Succeeded" } };
   const run = replay(LAB, [
     START,
-    { at_ms: 1, type: "answered", question: "seconds", value: "1" },
-    { at_ms: 2, type: "done", step: "predict" },
+    { atMs: 1, type: "answered", question: "seconds", value: "1" },
+    { atMs: 2, type: "done", step: "predict" },
   ]);
   assert.match(JSON.stringify(advance(LAB, run, observationAt(3000, deleted, succeeded))), /"name":"gone","value":0/);
 });

@@ -25,7 +25,7 @@ const step = object(
       object(
         {
           name,
-          every_ms: { type: "integer", minimum: 5, default: 50 },
+          everyMs: { type: "integer", minimum: 5, default: 50 },
           write: { type: "boolean", enum: [true] },
           http: object({ service: text, path: { ...text, default: "/" } }, ["service"]),
         },

@@ -35,7 +35,7 @@ interface WorkerScope {
 // This package uses Node's types, which don't include it.
 const scope = globalThis as unknown as WorkerScope;
 const realTime = {
-  now_ms: () => performance.now(),
+  nowMs: () => performance.now(),
   pause: (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms)),
 };
 const randomKey = () => crypto.getRandomValues(new Uint8Array(32));
@@ -65,7 +65,7 @@ async function begin(options: Begin): Promise<(message: ToWorker) => void> {
   const seed = new DataView(crypto.getRandomValues(new Uint8Array(4)).buffer).getUint32(0);
   const first = saved?.speed ?? scenario.speed ?? 1;
   let pacer: Pacer | undefined;
-  const opened = openCluster({ scenario, saved, drill: resumed?.drill, seed, now_ms: Date.now(), speed: () => pacer?.speed ?? first });
+  const opened = openCluster({ scenario, saved, drill: resumed?.drill, seed, nowMs: Date.now(), speed: () => pacer?.speed ?? first });
   pacer = new Pacer(opened.simulator, realTime);
   pacer.speed = first;
   opened.scenarioDone.catch(reportError);
@@ -97,7 +97,7 @@ function serveDashboard(
 ): (message: ToWorker) => void {
   const postTime = () => {
     const { speed, reached } = pacer;
-    scope.postMessage({ kind: "time", now: simulator.epoch_ms + simulator.now_ms, speed, reached });
+    scope.postMessage({ kind: "time", now: simulator.epochMs + simulator.nowMs, speed, reached });
   };
   postTime();
   setInterval(postTime, TIME_MS);

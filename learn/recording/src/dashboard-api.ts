@@ -154,7 +154,7 @@ export interface Explanation {
   /** "problem" requires action, "waiting" may resolve by itself, and "fact" is informational. */
   severity: "problem" | "waiting" | "fact";
   text: { en: string; es: string };
-  evidence: { kind: "condition" | "event" | "field" | "manager"; name: string; text: string; at_ms?: number | null }[];
+  evidence: { kind: "condition" | "event" | "field" | "manager"; name: string; text: string; atMs?: number | null }[];
   /** The number of other objects with the same owner and the same finding. */
   similarCount: number;
   /** A command that shows more. */

@@ -13,7 +13,7 @@ export interface ReplayedMember {
   /** The members whose vote or pre-vote it has, while it campaigns. */
   votes: readonly string[];
   /** Its election timer. Undefined for a leader. */
-  timer?: { elapsed_ms: number; timeout_ms: number };
+  timer?: { elapsedMs: number; timeoutMs: number };
 }
 
 export interface ReplayedMessage extends RaftMessage {
@@ -65,7 +65,7 @@ export type ElectionStep = RecordStep | FaultStep;
 type Cause = Acted | ProcessExited | NodeChanged | FaultStarted;
 
 /** Without a quorum, members campaign forever. A replay shows the first campaigns of such an election, or the last if it was won. */
-const CAMPAIGNS_MAX = 4;
+const MAX_CAMPAIGNS = 4;
 /** A fault is reported when it is requested, which may be this long before the leader's last message. */
 const CAUSE_MS = 1000;
 
@@ -96,8 +96,8 @@ function shortened({ records, won }: Election): MemberRecord[] {
     .filter(isCampaign)
     .map(({ atMs }) => atMs)
     .sort((a, b) => a - b);
-  const from = won && campaigns.length > CAMPAIGNS_MAX ? campaigns.at(-CAMPAIGNS_MAX) : undefined;
-  const until = won ? undefined : campaigns[CAMPAIGNS_MAX];
+  const from = won && campaigns.length > MAX_CAMPAIGNS ? campaigns.at(-MAX_CAMPAIGNS) : undefined;
+  const until = won ? undefined : campaigns[MAX_CAMPAIGNS];
   return records.filter(({ atMs }) => atMs >= (from ?? 0) && atMs < (until ?? Number.POSITIVE_INFINITY));
 }
 
@@ -222,7 +222,7 @@ class Replay {
   private add(kind: RecordStepKind, record: MemberRecord, votes: readonly string[], messages: ReplayedMessage[]): void {
     const scene = this.scene(record.atMs, messages);
     // The record has the timer that was started next. This step is about the one that expired.
-    const expired = { elapsed_ms: record.expiredMs, timeout_ms: record.expiredMs };
+    const expired = { elapsedMs: record.expiredMs, timeoutMs: record.expiredMs };
     const members = scene.members.map((each) => (kind === "timeout" && each.name === record.member ? { ...each, timer: expired } : each));
     this.steps.push({ kind, record, votes, ...scene, members });
   }
@@ -234,8 +234,8 @@ class Replay {
       if (!state || role === "leader" || role === "down") return member;
       // The timer has run since the record if nothing can have reset it. A leader's heartbeats, which aren't recorded, could.
       const hasRun = state.kind === "contact" || state.leader === "";
-      const elapsed_ms = Math.min(state.timeoutMs, state.elapsedMs + (hasRun ? at - state.atMs : 0));
-      return { ...member, timer: { elapsed_ms, timeout_ms: state.timeoutMs } };
+      const elapsedMs = Math.min(state.timeoutMs, state.elapsedMs + (hasRun ? at - state.atMs : 0));
+      return { ...member, timer: { elapsedMs, timeoutMs: state.timeoutMs } };
     });
     return { at, members, messages };
   }

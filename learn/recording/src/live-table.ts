@@ -3,7 +3,7 @@ import type { ClusterEvent } from "./events.ts";
 import { type Frame, fullFrame, type Table } from "./frame.ts";
 
 /** Bounds the buffer while no frames are taken. The oldest events are dropped. */
-const EVENTS_MAX = 10_000;
+const MAX_EVENTS = 10_000;
 
 /** The current table. Collectors set entries and report events, and `take` returns the changes as a frame. */
 export class LiveTable {
@@ -42,7 +42,7 @@ export class LiveTable {
 
   report(event: ClusterEvent): void {
     this.events.push(event);
-    if (this.events.length > EVENTS_MAX) this.events.shift();
+    if (this.events.length > MAX_EVENTS) this.events.shift();
     this.onChange();
   }
 

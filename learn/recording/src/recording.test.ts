@@ -122,8 +122,8 @@ test("with 10,000 pods, a change of one pod is a small frame, and any point in t
   const before = process.cpuUsage();
   const { entries } = await recording.table(2000);
   assert.equal(Object.values(entries).filter((entry) => (entry as PodEntry).restarts === 1).length, 1999);
-  const used_ms = process.cpuUsage(before).user / 1000;
-  assert.ok(used_ms < 1000, `it took ${used_ms} ms of CPU time`);
+  const usedMs = process.cpuUsage(before).user / 1000;
+  assert.ok(usedMs < 1000, `it took ${usedMs} ms of CPU time`);
 });
 
 test("recording resumes after a full disk, and only the failed writes are missing", async () => {

@@ -10,14 +10,14 @@ export const RECORDING_BYTES = 64 * MEGABYTE;
 const SHARES = { frames: 0.5, objects: 0.375, events: 0.125 };
 const SEGMENT_CHARS = MEGABYTE;
 /** Minimum number of segments per stream, so that deleting the oldest loses only a small share. */
-const SEGMENTS_MIN = 6;
+const MIN_SEGMENTS = 6;
 /** In a cluster with thousands of pods, objects that were created after this size was reached aren't recorded. */
-const NEWEST_CHARS_MAX = 32 * MEGABYTE;
+const MAX_NEWEST_CHARS = 32 * MEGABYTE;
 /** Events may be reported this late, so they can be in a later file. */
 const LATE_MS = 60_000;
 
 /** Maximum number of events in a history response, to keep the dashboard fast. */
-const EVENTS_MAX = 5000;
+const MAX_EVENTS = 5000;
 /** The rows that may be dropped from a long history, least important first. */
 const EXPENDABLE: readonly EventRow[] = ["reports", "pods", "endpoints", "requests", "raft", "processes"];
 
@@ -38,8 +38,8 @@ export class Recording implements Past {
   /** @param table returns the table as it is after the newest frame */
   constructor(files: (stream: keyof typeof SHARES) => SegmentFiles, table: () => Table, bytesMax = RECORDING_BYTES) {
     const limits = (stream: keyof typeof SHARES) => {
-      const quota_bytes = bytesMax * SHARES[stream];
-      return { bytesMax: quota_bytes, segmentChars: Math.min(SEGMENT_CHARS, quota_bytes / SEGMENTS_MIN) };
+      const quotaBytes = bytesMax * SHARES[stream];
+      return { bytesMax: quotaBytes, segmentChars: Math.min(SEGMENT_CHARS, quotaBytes / MIN_SEGMENTS) };
     };
     this.frames = new Segments(files("frames"), limits("frames"), (at) => [JSON.stringify(fullFrame(table(), at))]);
     this.events = new Segments(files("events"), limits("events"), () => []);
@@ -58,7 +58,7 @@ export class Recording implements Past {
   addObject(at: number, key: string, object: unknown): void {
     const line = JSON.stringify({ at, key, object } satisfies ObjectVersion);
     const before = this.newest.get(key);
-    if (!before && this.newestChars > NEWEST_CHARS_MAX) return;
+    if (!before && this.newestChars > MAX_NEWEST_CHARS) return;
     this.newestChars -= before?.length ?? 0;
     if (object === null) this.newest.delete(key);
     else {
@@ -117,9 +117,9 @@ function* parsed<T>(lines: readonly string[]): Generator<T> {
 function thin(events: ClusterEvent[]): ClusterEvent[] {
   let left = events;
   for (const row of EXPENDABLE) {
-    let excess = left.length - EVENTS_MAX;
+    let excess = left.length - MAX_EVENTS;
     if (excess <= 0) return left;
     left = left.filter(({ type }) => ROW_OF[type] !== row || excess-- <= 0);
   }
-  return left.slice(-EVENTS_MAX);
+  return left.slice(-MAX_EVENTS);
 }

@@ -7,7 +7,7 @@ import { entriesOf, type Table } from "./frame.ts";
 /** What happens later than this after a request is not attributed to it. */
 export const TRACE_MS = 300_000;
 /** A request with many consequences, such as a Deployment of 1,000 pods, shows the first ones. */
-const PODS_MAX = 20;
+const MAX_PODS = 20;
 
 const WORKLOADS: Record<string, string> = {
   deployments: "Deployment",
@@ -47,7 +47,7 @@ export function traceRequest(request: RequestServed, events: readonly ClusterEve
   const created = attributed.filter(
     (event): event is PodCreated => event.type === "pod-created" && (event.pod === subject || event.owner === subject),
   );
-  const pods = new Set(created.slice(0, PODS_MAX).map(({ pod }) => pod));
+  const pods = new Set(created.slice(0, MAX_PODS).map(({ pod }) => pod));
   // Consequences of pods that were created in time may come later than the next write.
   for (const event of events) if (event.at >= received) steps.push(...stepsOf(event, pods, subject, attributed.includes(event), table));
   return { request, steps: steps.sort((a, b) => a.at - b.at) };

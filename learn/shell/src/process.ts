@@ -79,7 +79,7 @@ export class Process {
   input: Input;
   output: Output;
   errors: Output;
-  readonly startedAt_ms: number;
+  readonly startedAtMs: number;
   /** Signal handlers. A signal without a handler terminates the process. */
   readonly traps = new Map<Signal, () => void>();
   private readonly killed = new AbortController();
@@ -93,7 +93,7 @@ export class Process {
     this.input = input;
     this.output = output;
     this.errors = errors;
-    this.startedAt_ms = system.clock.now();
+    this.startedAtMs = system.clock.now();
     this.pid = system.processes.add(this);
   }
 
@@ -190,10 +190,10 @@ export class Process {
   }
 
   /** @throws TerminatedError */
-  async sleep(delay_ms: number): Promise<void> {
+  async sleep(delayMs: number): Promise<void> {
     let timer: Timer | undefined;
     const elapsed = new Promise<void>((resolve) => {
-      timer = this.system.clock.setTimeout(resolve, delay_ms);
+      timer = this.system.clock.setTimeout(resolve, delayMs);
     });
     await this.unlessKilled(elapsed).finally(() => timer?.cancel());
   }

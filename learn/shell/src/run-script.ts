@@ -3,7 +3,7 @@ import { shellOf } from "./programs/index.ts";
 import { Input } from "./streams.ts";
 
 const TERMINATED = 143;
-const TEXT_MAX = 100_000;
+const MAX_TEXT = 100_000;
 const HOME = "/root";
 
 /** Runs a script as `sh -eu -c` does, without input. Resolves to its exit code and the tails of stdout and stderr. The signal kills it. */
@@ -15,7 +15,7 @@ export async function runScript(
 ): Promise<{ code: number; output: string; errors: string }> {
   const variables = new Map(Object.entries({ HOME, PATH: "/usr/bin:/bin", ...values }).map(([name, value]) => [name, String(value)]));
   const texts = { output: "", errors: "" };
-  const into = (name: keyof typeof texts) => ({ write: (text: string) => void (texts[name] = (texts[name] + text).slice(-TEXT_MAX)) });
+  const into = (name: keyof typeof texts) => ({ write: (text: string) => void (texts[name] = (texts[name] + text).slice(-MAX_TEXT)) });
   const streams = { input: Input.of(""), output: into("output"), errors: into("errors") };
   const process = new Process({ system, words: ["sh"], variables, dir: HOME, ...streams });
   const shell = shellOf(process, "sh");

@@ -12,10 +12,10 @@ const isDefault = ({ annotations }: ObjectMeta, keys: readonly string[]): boolea
  * name among equally new ones.
  */
 export function newestDefault<T extends { metadata: ObjectMeta }>(classes: readonly T[], keys: readonly string[]): T | undefined {
-  const created_ms = ({ metadata }: T) => Date.parse(metadata.creationTimestamp ?? "") || 0;
+  const createdMs = ({ metadata }: T) => Date.parse(metadata.creationTimestamp ?? "") || 0;
   return classes
     .filter(({ metadata }) => isDefault(metadata, keys))
-    .sort((a, b) => created_ms(b) - created_ms(a) || (a.metadata.name! < b.metadata.name! ? -1 : 1))[0];
+    .sort((a, b) => createdMs(b) - createdMs(a) || (a.metadata.name! < b.metadata.name! ? -1 : 1))[0];
 }
 
 /** A column with the names of classes. The default class appears as "standard (default)". */

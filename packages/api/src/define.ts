@@ -9,7 +9,7 @@ import type { KubeObject } from "./types.ts";
 
 /** A column together with the cell it shows. */
 export interface TableColumn<T> extends Column {
-  cell(obj: T, now_ms: number): Cell;
+  cell(obj: T, nowMs: number): Cell;
 }
 
 /** Everything about a kind except its names. Options that are left out have the value that most kinds have. */
@@ -58,7 +58,7 @@ export function defineResource<T extends KubeObject>(type: ResourceType<T>, opti
     ...(options.withoutHidden ? { withoutHidden: options.withoutHidden } : {}),
     ...(options.deprecation ? { deprecation: options.deprecation } : {}),
     columns: table.map(({ cell: _, ...column }) => column),
-    row: (obj, now_ms) => table.map((column) => column.cell(obj, now_ms)),
+    row: (obj, nowMs) => table.map((column) => column.cell(obj, nowMs)),
     ...(options.rowConditions ? { rowConditions: options.rowConditions } : {}),
     defaults: options.defaults ?? (() => {}),
     strategy: options.strategy ?? {},
@@ -113,7 +113,7 @@ export const nameColumn = <T extends KubeObject>(): TableColumn<T> =>
   column("Name", (obj: T) => obj.metadata.name ?? "", { format: "name", description: NAME_TEXT });
 
 export const ageColumn = <T extends KubeObject>(): TableColumn<T> =>
-  column("Age", (obj: T, now_ms) => ageOf(obj.metadata.creationTimestamp, now_ms), { description: CREATED_TEXT });
+  column("Age", (obj: T, nowMs) => ageOf(obj.metadata.creationTimestamp, nowMs), { description: CREATED_TEXT });
 
 /** Returns the column with the full creation time, which upstream shows for kinds that define no columns. */
 export const createdColumn = <T extends KubeObject>(): TableColumn<T> =>

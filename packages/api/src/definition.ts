@@ -24,7 +24,7 @@ export type Verb = "create" | "delete" | "deletecollection" | "get" | "list" | "
 
 /** The request context passed to strategies. Times are in milliseconds since the epoch. */
 export interface WriteContext {
-  readonly now_ms: number;
+  readonly nowMs: number;
   /** Returns a new UUID for metadata.uid. */
   newUid(): string;
   /** Returns `length` random characters of the generateName alphabet (bcdfghjklmnpqrstvwxz2456789). */
@@ -247,7 +247,7 @@ export interface ResourceDefinition<T extends KubeObject = any> {
   readonly deprecation?: string;
   readonly columns: readonly Column[];
   /** Returns the cells in the order of `columns`. */
-  row(obj: T, now_ms: number): Cell[];
+  row(obj: T, nowMs: number): Cell[];
   rowConditions?(obj: T): RowCondition[] | undefined;
   /** Sets defaults, like upstream's SetDefaults_X. Idempotent. */
   readonly defaults: (obj: T) => void;
@@ -304,14 +304,14 @@ export interface ApplyRequest {
   manager: string;
   force: boolean;
   subresource?: string;
-  now_ms: number;
+  nowMs: number;
   fieldValidation?: FieldValidation;
 }
 
 export interface ManagedWrite {
   manager: string;
   subresource?: string;
-  now_ms: number;
+  nowMs: number;
 }
 
 export interface LabelMatcher {

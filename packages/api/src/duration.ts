@@ -4,8 +4,8 @@ const SECOND_MS = 1000;
  * Formats an age in milliseconds as `kubectl get` prints it, such as "119s", "9m59s", "3h" or "2y50d" (upstream: apimachinery
  * duration.HumanDuration).
  */
-export function humanDuration(duration_ms: number): string {
-  const seconds = Math.trunc(duration_ms / SECOND_MS);
+export function humanDuration(durationMs: number): string {
+  const seconds = Math.trunc(durationMs / SECOND_MS);
   if (seconds < -1) return "<invalid>";
   if (seconds < 0) return "0s";
   if (seconds < 60 * 2) return `${seconds}s`;
@@ -26,7 +26,7 @@ function pair(a: number, aUnit: string, b: number, bUnit: string): string {
 }
 
 /** Returns the age of an RFC 3339 time, or "<unknown>" if there is no time. */
-export function ageOf(timestamp: string | null | undefined, now_ms: number): string {
+export function ageOf(timestamp: string | null | undefined, nowMs: number): string {
   if (!timestamp) return "<unknown>";
-  return humanDuration(now_ms - Date.parse(timestamp));
+  return humanDuration(nowMs - Date.parse(timestamp));
 }

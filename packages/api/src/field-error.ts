@@ -1,6 +1,6 @@
 import { getOrInsert } from "@flotilla/base";
 import { escapedAsInGo } from "./json-text.ts";
-import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "./limits.ts";
+import { MAX_MESSAGES, MAX_MESSAGES_CHARS } from "./limits.ts";
 import { type ApiError, apiError, type StatusCause } from "./status.ts";
 
 /** The error types (upstream: field.ErrorType) and their message prefixes. */
@@ -31,10 +31,10 @@ export interface FieldError {
 /** A placeholder for errors beyond the response limit. It counts like any other, but costs nothing to format. */
 const OMITTED: FieldError = { type: "FieldValueInvalid", field: "<nil>", message: "Invalid value: further errors are omitted" };
 
-/** More than MESSAGES_MAX, because an update tolerates some errors that the stored object has, too. */
-const FOUND_MAX = 5 * MESSAGES_MAX;
+/** More than MAX_MESSAGES, because an update tolerates some errors that the stored object has, too. */
+const MAX_FOUND = 5 * MAX_MESSAGES;
 /** Beyond this many errors, `insert` appends instead of searching for upstream's order. */
-const ORDERED_MAX = 200;
+const MAX_ORDERED = 200;
 
 /** Collects the errors that validation finds. Fields are given as paths such as `spec.containers[0].name`. */
 export class FieldErrors {
@@ -49,7 +49,7 @@ export class FieldErrors {
 
   /** Whether further errors are only counted, so that their messages needn't be prepared. */
   get isFull(): boolean {
-    return this.list.length >= MESSAGES_MAX || (this.chars >= MESSAGES_CHARS_MAX && !this.empty);
+    return this.list.length >= MAX_MESSAGES || (this.chars >= MAX_MESSAGES_CHARS && !this.empty);
   }
 
   get empty(): boolean {
@@ -136,7 +136,7 @@ export class FieldErrors {
   /** Inserts errors before the first one that matches `isLater`, to reproduce upstream's order. */
   insert({ list }: FieldErrors, isLater: (error: FieldError) => boolean): void {
     if (list.length === 0) return;
-    const at = this.list.length > ORDERED_MAX ? -1 : this.list.findIndex(isLater);
+    const at = this.list.length > MAX_ORDERED ? -1 : this.list.findIndex(isLater);
     const later = at < 0 ? [] : this.list.splice(at);
     this.append(list);
     this.append(later);
@@ -181,7 +181,7 @@ export class FieldErrors {
     // Ratcheting removes errors again.
     if (this.empty) this.chars = 0;
     if (this.isFull) {
-      if (this.abortError && this.list.length >= FOUND_MAX) throw this.abortError();
+      if (this.abortError && this.list.length >= MAX_FOUND) throw this.abortError();
       this.list.push(OMITTED);
       return;
     }
@@ -235,7 +235,7 @@ function shownErrors(errors: readonly FieldError[]): FieldError[] {
     if (error.message === OMITTED.message) continue;
     reported.push(error);
     chars += error.field.length + error.message.length;
-    if (reported.length >= MESSAGES_MAX || chars >= MESSAGES_CHARS_MAX) break;
+    if (reported.length >= MAX_MESSAGES || chars >= MAX_MESSAGES_CHARS) break;
   }
   return reported.length < errors.length ? [...reported, OMITTED] : reported;
 }

@@ -1,6 +1,6 @@
 /** Field selectors: `status.phase!=Running,spec.nodeName=n1` (apimachinery/pkg/fields). */
 import type { FieldMatcher, ResourceDefinition } from "./definition.ts";
-import { REQUIREMENTS_MAX } from "./limits.ts";
+import { MAX_REQUIREMENTS } from "./limits.ts";
 import { apiError, isApiError } from "./status.ts";
 import type { KubeObject } from "./types.ts";
 
@@ -13,7 +13,7 @@ interface Term {
 
 export function parseFieldSelector(def: ResourceDefinition, text: string): FieldMatcher {
   const parts = splitTerms(text).filter((part) => part !== "");
-  if (parts.length > REQUIREMENTS_MAX) throw apiError("BadRequest", `the selector has more than ${REQUIREMENTS_MAX} requirements`);
+  if (parts.length > MAX_REQUIREMENTS) throw apiError("BadRequest", `the selector has more than ${MAX_REQUIREMENTS} requirements`);
   // The order determines which of several errors is reported. Upstream sorts the terms, and parses all of them before it checks their
   // fields.
   const terms = parts

@@ -40,7 +40,7 @@ export interface HollowPool {
   /** In the form key=value:Effect. */
   taints: string[];
   /** How long each container takes to start. */
-  startLatency_ms: number;
+  startLatencyMs: number;
   /** The IPv4 CIDR of which each node gets a /24 for its pods. */
   podSubnet: string;
 }
@@ -56,7 +56,7 @@ export interface HollowNodeSpec {
 /** The pool of `flotilla up --hollow-nodes`. */
 export const DEFAULT_POOL = "hollow";
 /** The most pods that get an address from a node's /24. */
-const PODS_MAX = 250;
+const MAX_PODS = 250;
 const NODE_ADDRESSES = 256;
 
 /**
@@ -77,7 +77,7 @@ export const hollowPool = ({ capacity, ...settings }: Partial<HollowPool>): Holl
   zones: settings.zones ?? ["zone-a", "zone-b", "zone-c"],
   labels: settings.labels ?? {},
   taints: settings.taints ?? [`${HOLLOW_LABEL}=true:NoSchedule`],
-  startLatency_ms: settings.startLatency_ms ?? 0,
+  startLatencyMs: settings.startLatencyMs ?? 0,
   podSubnet: settings.podSubnet ?? hollowPodSubnet(0),
 });
 
@@ -104,9 +104,9 @@ export function validateHollowPool(pool: HollowPool, path = "", errors = new Fie
     errors.invalid(`${path}name`, pool.name, 'must be up to 32 lower-case letters, digits and "-", beginning with a letter');
   }
   const subnet = parseCidr(pool.podSubnet);
-  const count_max = subnet?.bits === 32 ? Math.floor(Number(sizeOf(subnet)) / NODE_ADDRESSES) : 0;
-  if (count_max === 0) errors.invalid(`${path}podSubnet`, pool.podSubnet, "must be an IPv4 CIDR of at least the size of a /24");
-  else if (!(pool.count >= 0 && pool.count <= count_max)) errors.invalid(`${path}count`, pool.count, `must be 0 to ${count_max}`);
+  const maxCount = subnet?.bits === 32 ? Math.floor(Number(sizeOf(subnet)) / NODE_ADDRESSES) : 0;
+  if (maxCount === 0) errors.invalid(`${path}podSubnet`, pool.podSubnet, "must be an IPv4 CIDR of at least the size of a /24");
+  else if (!(pool.count >= 0 && pool.count <= maxCount)) errors.invalid(`${path}count`, pool.count, `must be 0 to ${maxCount}`);
   for (const [name, amount] of Object.entries(pool.capacity)) {
     const problem = amountProblem(name, amount);
     if (problem) errors.invalid(`${path}resources.${name === GPU_RESOURCE ? "gpus" : name}`, amount, problem);
@@ -125,8 +125,8 @@ export function validateHollowPool(pool: HollowPool, path = "", errors = new Fie
     errors.invalidEach(at, taint, taintErrors(taint));
     if (keysAndEffects.indexOf(keysAndEffects[i]!) < i) errors.invalid(at, taint, "taints must be unique by key and effect pair");
   }
-  if (pool.startLatency_ms < 0 || pool.startLatency_ms >= 120_000) {
-    errors.invalid(`${path}startLatency`, `${pool.startLatency_ms}ms`, "must be below 2m, after which the kubelet gives up");
+  if (pool.startLatencyMs < 0 || pool.startLatencyMs >= 120_000) {
+    errors.invalid(`${path}startLatency`, `${pool.startLatencyMs}ms`, "must be below 2m, after which the kubelet gives up");
   }
   return errors;
 }
@@ -138,7 +138,7 @@ function amountProblem(name: string, amount: string): string | undefined {
     if (!(error instanceof QuantityError)) throw error;
     return error.message;
   }
-  return name === "pods" && quantityValue(amount) > PODS_MAX ? `must be at most ${PODS_MAX}` : undefined;
+  return name === "pods" && quantityValue(amount) > MAX_PODS ? `must be at most ${MAX_PODS}` : undefined;
 }
 
 function taintErrors(taint: string): string[] {

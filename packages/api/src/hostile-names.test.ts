@@ -61,7 +61,7 @@ test("patches can set and remove the key __proto__, and don't change the prototy
     manager: "m",
     force: false,
     fieldValidation: "Strict",
-    now_ms: 0,
+    nowMs: 0,
   });
   assert.equal(data(object), '{"a":"2","__proto__":"1"}');
   unpolluted();

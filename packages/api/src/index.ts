@@ -40,7 +40,7 @@ export { newestSlices, poolKey } from "./kinds/resource/pools.ts";
 export * from "./kinds/types.ts";
 export { parseRequirements } from "./label-selector-parser.ts";
 export * from "./lifecycle.ts";
-export { MESSAGES_MAX, tooLarge } from "./limits.ts";
+export { MAX_MESSAGES, tooLarge } from "./limits.ts";
 export * from "./meta/conditions.ts";
 export * from "./meta/owners.ts";
 export * from "./meta/trace-context.ts";

@@ -14,9 +14,9 @@ export const escapedAsInGo = (json: string): string => json.replace(ESCAPED_BY_G
 const TOKENS = /"(?:[^"\\]+|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 /** Deeper values aren't indented any further, because the output would grow with their number times their depth. */
-const DEPTH_MAX = 64;
-const DEEPEST_INDENT = `\n${"  ".repeat(DEPTH_MAX)}`;
-const INDENTS = Array.from({ length: DEPTH_MAX }, (_, depth) => `\n${"  ".repeat(depth)}`);
+const MAX_DEPTH = 64;
+const DEEPEST_INDENT = `\n${"  ".repeat(MAX_DEPTH)}`;
+const INDENTS = Array.from({ length: MAX_DEPTH }, (_, depth) => `\n${"  ".repeat(depth)}`);
 const indentAt = (depth: number): string => INDENTS[depth] ?? DEEPEST_INDENT;
 
 /** Indents JSON by two spaces, without parsing it, which would round large numbers. */

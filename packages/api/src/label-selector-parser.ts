@@ -1,10 +1,10 @@
 /** Parses label selectors with the grammar and the messages of upstream's apimachinery/pkg/labels (selector.go). */
-import { REQUIREMENTS_MAX } from "./limits.ts";
+import { MAX_REQUIREMENTS } from "./limits.ts";
 import { labelValueErrors, qualifiedNameErrors } from "./names.ts";
 import type { Requirement, SelectorOperator } from "./selectors.ts";
 
 /** Enough for a set of 50,000 values. */
-const TOKENS_MAX = 100_000;
+const MAX_TOKENS = 100_000;
 const SYMBOLS = "=!(),><";
 const BINARY_OPERATORS: readonly SelectorOperator[] = ["in", "notin", "=", "==", "!=", "gt", "lt"];
 const OPERATOR_TOKENS: Record<string, SelectorOperator> = {
@@ -40,7 +40,7 @@ function tokens(text: string): Token[] {
   const found: Token[] = [];
   let at = 0;
   while (at < text.length) {
-    if (found.length > TOKENS_MAX) throw new SelectorSyntaxError(`the selector has more than ${TOKENS_MAX} tokens`);
+    if (found.length > MAX_TOKENS) throw new SelectorSyntaxError(`the selector has more than ${MAX_TOKENS} tokens`);
     const char = text.charAt(at);
     if (/\s/.test(char)) {
       at++;
@@ -73,8 +73,8 @@ class Parser {
     for (;;) {
       const token = this.peek();
       if (token.type === "end") return requirements;
-      if (requirements.length >= REQUIREMENTS_MAX)
-        throw new SelectorSyntaxError(`the selector has more than ${REQUIREMENTS_MAX} requirements`);
+      if (requirements.length >= MAX_REQUIREMENTS)
+        throw new SelectorSyntaxError(`the selector has more than ${MAX_REQUIREMENTS} requirements`);
       if (!startsRequirement(token)) throw new SelectorSyntaxError(`found '${token.text}', expected: !, identifier, or 'end of string'`);
       try {
         requirements.push(this.requirement());

@@ -16,7 +16,7 @@ import { type ApiError, apiError, errorWithoutReason } from "./status.ts";
 import { withoutUnset } from "./stored-form.ts";
 import type { Int64, KubeObject, ObjectMeta } from "./types.ts";
 
-const GENERATED_NAME_BASE_MAX = 58;
+const MAX_GENERATED_NAME_BASE = 58;
 const GENERATED_SUFFIX_LENGTH = 5;
 /** The end of the year 9999. RFC 3339 has no later times. */
 const LAST_TIME_MS = Date.UTC(10_000, 0) - 1000;
@@ -91,9 +91,9 @@ export function beforeCreate(def: ResourceDefinition, obj: KubeObject, ctx: Writ
   const { strategy } = def;
   const meta = (obj.metadata ??= {});
   meta.uid = ctx.newUid();
-  meta.creationTimestamp = rfc3339(ctx.now_ms);
+  meta.creationTimestamp = rfc3339(ctx.nowMs);
   if (!meta.name && meta.generateName) {
-    meta.name = meta.generateName.slice(0, GENERATED_NAME_BASE_MAX) + ctx.randomSuffix(GENERATED_SUFFIX_LENGTH);
+    meta.name = meta.generateName.slice(0, MAX_GENERATED_NAME_BASE) + ctx.randomSuffix(GENERATED_SUFFIX_LENGTH);
   }
   if (hasStatus(def) && !strategy.keepsStatusOnCreate) resetStatus(def, obj, undefined);
   const warnings: string[] = [];
@@ -242,36 +242,36 @@ export function beforeDelete(def: ResourceDefinition, live: KubeObject, options:
   const { strategy } = def;
   const finalizers = finalizersFor(def, live, options);
   const isBlocked = finalizers.length > 0 || (strategy.holdsDeletion?.(live) ?? false);
-  const { deletionTimestamp, deletionGracePeriodSeconds: running_seconds = 0 } = live.metadata;
+  const { deletionTimestamp, deletionGracePeriodSeconds: runningSeconds = 0 } = live.metadata;
   if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live)) return { action: "none", object: live };
-  if (deletionTimestamp !== undefined && running_seconds > 0) {
+  if (deletionTimestamp !== undefined && runningSeconds > 0) {
     // During the grace period, only a request for a shorter one changes anything.
-    const { gracePeriodSeconds: requested_seconds = running_seconds } = options;
-    const shorter_seconds = requested_seconds < 0 ? 1 : requested_seconds;
-    if (shorter_seconds >= running_seconds) return { action: "none", object: live };
-    return { action: isBlocked || shorter_seconds > 0 ? "mark" : "remove", object: marked(def, live, finalizers, shorter_seconds, ctx) };
+    const { gracePeriodSeconds: requestedSeconds = runningSeconds } = options;
+    const shorterSeconds = requestedSeconds < 0 ? 1 : requestedSeconds;
+    if (shorterSeconds >= runningSeconds) return { action: "none", object: live };
+    return { action: isBlocked || shorterSeconds > 0 ? "mark" : "remove", object: marked(def, live, finalizers, shorterSeconds, ctx) };
   }
   if (deletionTimestamp !== undefined) {
     if (!isBlocked) return { action: "remove", object: live };
     if (jsonEqual(finalizers, live.metadata.finalizers ?? [])) return { action: "none", object: live };
     return { action: "mark", object: marked(def, live, finalizers, 0, ctx) };
   }
-  const grace_seconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
+  const graceSeconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
   // Clients read the deletion time from a pod's final state. Other kinds aren't marked before they are removed.
-  if (!isBlocked && grace_seconds === 0)
+  if (!isBlocked && graceSeconds === 0)
     return { action: "remove", object: strategy.gracePeriodSeconds ? marked(def, live, [], 0, ctx) : live };
-  return { action: "mark", object: marked(def, live, finalizers, grace_seconds, ctx) };
+  return { action: "mark", object: marked(def, live, finalizers, graceSeconds, ctx) };
 }
 
-function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[], grace_seconds: Int64, ctx: WriteContext): KubeObject {
+function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[], graceSeconds: Int64, ctx: WriteContext): KubeObject {
   const object = cloneJson(live);
   const { metadata } = object;
   if (finalizers.length > 0) metadata.finalizers = finalizers;
   else delete metadata.finalizers;
   const wasTerminating = metadata.deletionTimestamp !== undefined;
-  const { end_ms, period_seconds } = graceOf(metadata, grace_seconds, ctx.now_ms);
-  metadata.deletionTimestamp = rfc3339(Math.min(end_ms, LAST_TIME_MS));
-  metadata.deletionGracePeriodSeconds = period_seconds;
+  const { endMs, periodSeconds } = graceOf(metadata, graceSeconds, ctx.nowMs);
+  metadata.deletionTimestamp = rfc3339(Math.min(endMs, LAST_TIME_MS));
+  metadata.deletionGracePeriodSeconds = periodSeconds;
   // Kinds that mark their deletion in their own way keep their generation.
   if (!wasTerminating && !def.strategy.markDeleted && metadata.generation && metadata.generation > 0)
     metadata.generation = incremented(metadata.generation);
@@ -280,13 +280,13 @@ function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[],
 }
 
 /** Returns the deletion deadline and grace period. If the object was already terminating, the period counts from the first deletion. */
-function graceOf({ deletionTimestamp, deletionGracePeriodSeconds: before = 0 }: ObjectMeta, requested_seconds: Int64, now_ms: number) {
-  if (deletionTimestamp === undefined) return { end_ms: now_ms + Number(requested_seconds) * 1000, period_seconds: requested_seconds };
-  const end_ms = Date.parse(deletionTimestamp) - (Number(before) - Number(requested_seconds)) * 1000;
-  if (requested_seconds >= before || end_ms >= now_ms) return { end_ms, period_seconds: requested_seconds };
+function graceOf({ deletionTimestamp, deletionGracePeriodSeconds: before = 0 }: ObjectMeta, requestedSeconds: Int64, nowMs: number) {
+  if (deletionTimestamp === undefined) return { endMs: nowMs + Number(requestedSeconds) * 1000, periodSeconds: requestedSeconds };
+  const endMs = Date.parse(deletionTimestamp) - (Number(before) - Number(requestedSeconds)) * 1000;
+  if (requestedSeconds >= before || endMs >= nowMs) return { endMs, periodSeconds: requestedSeconds };
   // A shortened period may have elapsed already. Only a period of 0 removes the object without waiting for its kubelet, so others get one
   // second.
-  return { end_ms: now_ms, period_seconds: requested_seconds === 0 ? 0 : 1 };
+  return { endMs: nowMs, periodSeconds: requestedSeconds === 0 ? 0 : 1 };
 }
 
 function checkPreconditions(def: ResourceDefinition, live: KubeObject, { preconditions }: DeleteOptionsBody): void {

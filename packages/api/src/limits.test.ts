@@ -3,12 +3,12 @@ import { test } from "node:test";
 import { parse } from "yaml";
 import { hasFormat } from "./custom/formats.ts";
 import { duplicateMembers, parseJson } from "./decode/json.ts";
-import { YAML_NODES_MAX, yamlEvents } from "./decode/yaml-events.ts";
+import { MAX_YAML_NODES, yamlEvents } from "./decode/yaml-events.ts";
 import { readYaml } from "./decode/yaml-text.ts";
 import { decodeAs } from "./decode.ts";
 import { FieldErrors, invalidError } from "./field-error.ts";
 import { indentJson } from "./json-text.ts";
-import { MESSAGES_MAX, VALUES_MAX } from "./limits.ts";
+import { MAX_MESSAGES, MAX_VALUES } from "./limits.ts";
 import { applyJsonPatch } from "./patch/json-patch.ts";
 import { applyStrategicPatch } from "./patch/strategic.ts";
 import { encodeProtobuf, PROTOBUF_MEDIA_TYPE } from "./protobuf/envelope.ts";
@@ -47,13 +47,13 @@ test("aliases are copied, and their expansion is bounded", () => {
 });
 
 test("the YAML parser aborts when a document has too many nodes", () => {
-  assert.throws(() => yamlEvents(`[${"1,".repeat(YAML_NODES_MAX)}]`), TOO_LARGE);
+  assert.throws(() => yamlEvents(`[${"1,".repeat(MAX_YAML_NODES)}]`), TOO_LARGE);
 });
 
 test("keys and values are limited in JSON and protobuf, but the length of a string is not", () => {
-  assert.equal((parseJson(`[${"1,".repeat(VALUES_MAX - 2)}1]`) as unknown[]).length, VALUES_MAX - 1);
-  assert.throws(() => parseJson(`[${"1,".repeat(VALUES_MAX)}1]`), TOO_LARGE);
-  const protobuf = encodeProtobuf(POD.schema, { metadata: { finalizers: times(VALUES_MAX, () => "") } } as object);
+  assert.equal((parseJson(`[${"1,".repeat(MAX_VALUES - 2)}1]`) as unknown[]).length, MAX_VALUES - 1);
+  assert.throws(() => parseJson(`[${"1,".repeat(MAX_VALUES)}1]`), TOO_LARGE);
+  const protobuf = encodeProtobuf(POD.schema, { metadata: { finalizers: times(MAX_VALUES, () => "") } } as object);
   assert.throws(() => decodeAs(POD, protobuf, { contentType: PROTOBUF_MEDIA_TYPE }), TOO_LARGE);
   assert.throws(() => decode({ spec: { containers: times(50_001, () => ({})) } }), TOO_LARGE);
   const csv = "1,2,3,4\n".repeat(130_000);
@@ -69,12 +69,12 @@ test("messages don't repeat a long key without limit", () => {
 
 test("errors beyond the reporting limit still reject an update", () => {
   const errors = new FieldErrors();
-  for (let index = 0; index < 2 * MESSAGES_MAX; index++) errors.invalidIfNew("a", "old", ["wrong"]);
+  for (let index = 0; index < 2 * MAX_MESSAGES; index++) errors.invalidIfNew("a", "old", ["wrong"]);
   assert.ok(errors.withoutStored({ a: "old" }).empty);
   errors.required("b");
   assert.equal(errors.withoutStored({ a: "old" }).list.length, 1);
   const { causes } = invalidError("", "Pod", "x", errors).status.details!;
-  assert.equal(causes!.length, MESSAGES_MAX + 1);
+  assert.equal(causes!.length, MAX_MESSAGES + 1);
   assert.match(causes!.at(-1)!.message!, /further errors are omitted/);
 });
 

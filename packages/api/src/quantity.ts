@@ -28,7 +28,7 @@ const NANO = 1_000_000_000n;
 /** Binary quantities such as 9Ei are capped at 2^63-1, as in upstream. */
 const LIMIT = (2n ** 63n - 1n) * NANO;
 /** Arithmetic on longer numbers is superlinear, so they are rejected. The largest real quantities have 19 digits. */
-const DIGITS_MAX = 128;
+const MAX_DIGITS = 128;
 const SHAPE = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*)([-+]?[0-9]*)$/;
 
 /** The power of ten for each suffix. */
@@ -61,12 +61,12 @@ function split(text: string): Parts {
   const scale = scaleOf(letters, digits);
   // Upstream parses "k" and "." as 0. Only the largest binary suffixes require a number.
   if (integer + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
-  if (integer.length + fraction.length > DIGITS_MAX || scale.ten > DIGITS_MAX) throw new QuantityError(QUANTITY_ERRORS.numeric);
+  if (integer.length + fraction.length > MAX_DIGITS || scale.ten > MAX_DIGITS) throw new QuantityError(QUANTITY_ERRORS.numeric);
   return { negative: sign === "-", integer: integer.replace(/^0+/, ""), fraction, scale };
 }
 
 /** The number of digits that always fit in an int64. */
-const SHORT_DIGITS_MAX = 18;
+const MAX_SHORT_DIGITS = 18;
 
 /** Returns whether upstream preserves the original string, even if there is a shorter one: 1.234 does not become 1234m. */
 function keepsText({ integer, fraction, scale }: Parts): boolean {
@@ -76,7 +76,7 @@ function keepsText({ integer, fraction, scale }: Parts): boolean {
     return short && fraction === "" && Number(digits) % 8 !== 0;
   }
   const power = scale.ten - fraction.length;
-  return digits.length <= SHORT_DIGITS_MAX && power >= -9 && power % 3 === 0 && digits[0] !== "0" && !digits.endsWith("000");
+  return digits.length <= MAX_SHORT_DIGITS && power >= -9 && power % 3 === 0 && digits[0] !== "0" && !digits.endsWith("000");
 }
 
 interface Scale {
@@ -94,7 +94,7 @@ function scaleOf(letters: string, digits: string): Scale {
   } else if ((letters === "e" || letters === "E") && /[0-9]/.test(digits)) {
     const ten = Number(digits);
     // With an even smaller exponent, the result is rounded up to 1n all the same.
-    return { format: "DecimalExponent", ten: Math.max(-2 * DIGITS_MAX, ten), two: 0 };
+    return { format: "DecimalExponent", ten: Math.max(-2 * MAX_DIGITS, ten), two: 0 };
   }
   throw new QuantityError(QUANTITY_ERRORS.suffix);
 }

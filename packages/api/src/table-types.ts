@@ -18,7 +18,7 @@ export interface RowCondition {
 }
 
 export interface TableOptions {
-  now_ms: number;
+  nowMs: number;
   /** Version of the Table in meta.k8s.io (default v1). */
   version?: "v1" | "v1beta1";
   includeObject?: "None" | "Metadata" | "Object";

@@ -7,7 +7,7 @@ export function toTable(def: ResourceDefinition, objects: readonly KubeObject[],
   const apiVersion = `meta.k8s.io/${options.version ?? "v1"}`;
   const rows = objects.map((obj) => {
     const conditions = def.rowConditions?.(obj);
-    return { cells: def.row(obj, options.now_ms), ...(conditions ? { conditions } : {}), object: rowObject(def, obj, options) };
+    return { cells: def.row(obj, options.nowMs), ...(conditions ? { conditions } : {}), object: rowObject(def, obj, options) };
   });
   return {
     kind: "Table",

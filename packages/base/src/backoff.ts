@@ -1,13 +1,13 @@
 import { jitter, type Random } from "./random.ts";
 
 export interface BackoffOptions {
-  initial_ms: number;
-  max_ms: number;
+  initialMs: number;
+  maxMs: number;
   factor?: number; // default 2
   jitter?: number; // default 0, no jitter
 }
 
-/** Per-key exponential backoff, capped at `max_ms`. `reset` returns a key to the initial delay. */
+/** Per-key exponential backoff, capped at `maxMs`. `reset` returns a key to the initial delay. */
 export class Backoff<K = string> {
   private readonly options: BackoffOptions;
   private readonly random: Random;
@@ -22,8 +22,8 @@ export class Backoff<K = string> {
   next(key: K): number {
     const step = this.steps.get(key) ?? 0;
     this.steps.set(key, step + 1);
-    const { initial_ms, max_ms, factor = 2, jitter: amount = 0 } = this.options;
-    return jitter(this.random, Math.min(initial_ms * factor ** step, max_ms), amount);
+    const { initialMs, maxMs, factor = 2, jitter: amount = 0 } = this.options;
+    return jitter(this.random, Math.min(initialMs * factor ** step, maxMs), amount);
   }
 
   failures(key: K): number {

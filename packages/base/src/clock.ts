@@ -10,18 +10,18 @@ export interface Clock {
   now(): number;
   /** Monotonic time in milliseconds from an arbitrary origin; never goes back. */
   monotonic(): number;
-  /** Calls `fn` once after `delay_ms`; the returned timer can be cancelled. */
-  setTimeout(fn: () => void, delay_ms: number): Timer;
-  /** Calls `fn` every `period_ms` until cancelled. */
-  setInterval(fn: () => void, period_ms: number): Timer;
+  /** Calls `fn` once after `delayMs`; the returned timer can be cancelled. */
+  setTimeout(fn: () => void, delayMs: number): Timer;
+  /** Calls `fn` every `periodMs` until cancelled. */
+  setInterval(fn: () => void, periodMs: number): Timer;
 }
 
 export interface Timer {
   cancel(): void;
 }
 
-/** Resolves after `delay_ms`, or as soon as one of the signals aborts. Never rejects. */
-export function sleep(clock: Clock, delay_ms: number, ...signals: readonly (AbortSignal | undefined)[]): Promise<void> {
+/** Resolves after `delayMs`, or as soon as one of the signals aborts. Never rejects. */
+export function sleep(clock: Clock, delayMs: number, ...signals: readonly (AbortSignal | undefined)[]): Promise<void> {
   return new Promise((resolve) => {
     if (signals.some((signal) => signal?.aborted)) return resolve();
     const done = () => {
@@ -29,7 +29,7 @@ export function sleep(clock: Clock, delay_ms: number, ...signals: readonly (Abor
       for (const signal of signals) signal?.removeEventListener("abort", done);
       resolve();
     };
-    const timer = clock.setTimeout(done, delay_ms);
+    const timer = clock.setTimeout(done, delayMs);
     for (const signal of signals) signal?.addEventListener("abort", done, { once: true });
   });
 }
@@ -38,18 +38,18 @@ export function sleep(clock: Clock, delay_ms: number, ...signals: readonly (Abor
 let formatted = { second: Number.NaN, text: "" };
 
 /** RFC 3339 in UTC with whole seconds, as metav1.Time is written ("2006-01-02T15:04:05Z"). */
-export function rfc3339(epoch_ms: number): string {
-  const second = Math.floor(epoch_ms / 1000);
-  if (second !== formatted.second) formatted = { second, text: `${new Date(epoch_ms).toISOString().slice(0, 19)}Z` };
+export function rfc3339(epochMs: number): string {
+  const second = Math.floor(epochMs / 1000);
+  if (second !== formatted.second) formatted = { second, text: `${new Date(epochMs).toISOString().slice(0, 19)}Z` };
   return formatted.text;
 }
 
 /** RFC 3339 in UTC with microseconds, as metav1.MicroTime is written. */
-export function rfc3339Micro(epoch_ms: number): string {
-  const whole_ms = Math.floor(epoch_ms);
+export function rfc3339Micro(epochMs: number): string {
+  const wholeMs = Math.floor(epochMs);
   // Rounded, because a number of this size has only about a quarter of a microsecond of precision.
-  const micros = String(Math.min(999, Math.round((epoch_ms - whole_ms) * 1000))).padStart(3, "0");
-  return `${new Date(whole_ms).toISOString().slice(0, 23)}${micros}Z`;
+  const micros = String(Math.min(999, Math.round((epochMs - wholeMs) * 1000))).padStart(3, "0");
+  return `${new Date(wholeMs).toISOString().slice(0, 23)}${micros}Z`;
 }
 
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;

@@ -44,7 +44,7 @@ function limited(limits: Partial<ConnectionLimits>) {
 const closed = (sockets: FakeSocket[]) => sockets.map((socket) => socket.destroyed);
 
 test("a flood of connections displaces its own oldest ones, not those of other addresses or authenticated ones", () => {
-  const { server, limiter, connect } = limited({ unauthenticated_max: 3 });
+  const { server, limiter, connect } = limited({ maxUnauthenticated: 3 });
   const other = connect("10.0.0.1");
   const withToken = connect("10.0.0.2");
   const withCertificate = connect("10.0.0.2");
@@ -56,7 +56,7 @@ test("a flood of connections displaces its own oldest ones, not those of other a
 });
 
 test("authenticated connections are limited too, and a closed one frees its slot", () => {
-  const { limiter, connect } = limited({ authenticated_max: 2 });
+  const { limiter, connect } = limited({ maxAuthenticated: 2 });
   const authenticated = () => {
     const socket = connect("10.0.0.1");
     limiter.markAuthenticated(socket);
@@ -70,7 +70,7 @@ test("authenticated connections are limited too, and a closed one frees its slot
 });
 
 test("the unauthenticated connections that have sent the most are closed, and the timer stops with them", () => {
-  const { limiter, connect, intervals } = limited({ unauthenticated_bytes_max: 1000 });
+  const { limiter, connect, intervals } = limited({ maxUnauthenticatedBytes: 1000 });
   const sockets = Array.from({ length: 12 }, () => connect("10.0.0.1"));
   for (const [i, socket] of sockets.entries()) socket.bytesRead = i < 4 ? 950 : 10;
   limiter.markAuthenticated(sockets[0]!);

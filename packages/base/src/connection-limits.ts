@@ -22,17 +22,17 @@ export interface LimitedServer {
 }
 
 export interface ConnectionLimits {
-  readonly unauthenticated_max: number;
-  readonly authenticated_max: number;
+  readonly maxUnauthenticated: number;
+  readonly maxAuthenticated: number;
   /** How many bytes all unauthenticated connections together may have sent. It applies only if the limiter has a clock. */
-  readonly unauthenticated_bytes_max: number;
+  readonly maxUnauthenticatedBytes: number;
 }
 
 /** An idle TLS connection takes about 50 KB, so the unauthenticated ones take about 100 MB at most. */
-const DEFAULT_LIMITS: ConnectionLimits = { unauthenticated_max: 2048, authenticated_max: 16_384, unauthenticated_bytes_max: 32 << 20 };
+const DEFAULT_LIMITS: ConnectionLimits = { maxUnauthenticated: 2048, maxAuthenticated: 16_384, maxUnauthenticatedBytes: 32 << 20 };
 const CHECK_INTERVAL_MS = 100;
 /** With at most this many unauthenticated connections, their bytes aren't checked, so that an idle server needs no timer. */
-const UNCHECKED_MAX = 8;
+const MAX_UNCHECKED = 8;
 
 interface Tracked {
   readonly socket: LimitedSocket;
@@ -71,7 +71,7 @@ export class ConnectionLimiter {
     if (connection?.pool !== this.unauthenticated) return;
     this.unauthenticated.delete(connection);
     connection.pool = this.authenticated;
-    this.add(connection, this.limits.authenticated_max);
+    this.add(connection, this.limits.maxAuthenticated);
   }
 
   private accept(socket: LimitedSocket): void {
@@ -85,18 +85,18 @@ export class ConnectionLimiter {
       connection.pool.delete(connection);
       this.updateTimer();
     });
-    this.add(connection, this.limits.unauthenticated_max);
+    this.add(connection, this.limits.maxUnauthenticated);
   }
 
-  private add(connection: Tracked, size_max: number): void {
+  private add(connection: Tracked, maxSize: number): void {
     const { pool } = connection;
     pool.add(connection);
-    if (pool.size > size_max) evict(pool.oldestOfBusiestAddress());
+    if (pool.size > maxSize) evict(pool.oldestOfBusiestAddress());
     this.updateTimer();
   }
 
   private updateTimer(): void {
-    if (this.unauthenticated.size > UNCHECKED_MAX) {
+    if (this.unauthenticated.size > MAX_UNCHECKED) {
       this.timer ??= this.clock?.setInterval(() => this.checkBytes(), CHECK_INTERVAL_MS);
       return;
     }
@@ -107,10 +107,10 @@ export class ConnectionLimiter {
   /** Closes the unauthenticated connections that have sent the most, until the rest is within the limit. */
   private checkBytes(): void {
     const senders = this.unauthenticated.all().map((connection) => ({ connection, bytes: connection.socket.bytesRead }));
-    let total_bytes = 0;
+    let totalBytes = 0;
     for (const { connection, bytes } of senders.sort((a, b) => a.bytes - b.bytes)) {
-      total_bytes += bytes;
-      if (total_bytes > this.limits.unauthenticated_bytes_max) evict(connection);
+      totalBytes += bytes;
+      if (totalBytes > this.limits.maxUnauthenticatedBytes) evict(connection);
     }
   }
 }

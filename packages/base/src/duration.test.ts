@@ -4,7 +4,7 @@ import { formatDuration, formatDurationNanos, parseDuration, parseDurationNanos 
 
 test("durations are parsed like Go's time.ParseDuration", () => {
   const valid = { "0": 0, "-0": 0, "+5s": 5000, "-1.5h": -5_400_000, "1h2m3.5s": 3_723_500, ".5s": 500, "5.s": 5000, "1.1s": 1100 };
-  for (const [text, duration_ms] of Object.entries(valid)) assert.equal(parseDuration(text), duration_ms, text);
+  for (const [text, durationMs] of Object.entries(valid)) assert.equal(parseDuration(text), durationMs, text);
   for (const text of ["1500us", "1500µs", "1500μs", "1500000ns"]) assert.equal(parseDuration(text), 1.5, text);
   for (const text of ["", "-", "5", "00", "s", ".s", "1d", "1sm", "1s2", "1 s", " 1s", "1s-1s", "1e3s", "1.2.3s", "1S"]) {
     assert.equal(parseDuration(text), undefined, text);

@@ -12,7 +12,7 @@ const NANOS_PER_UNIT = new Map([
 ]);
 const TERM = /(\d*)(?:\.(\d*))?([a-zµμ]+)/y;
 /** Bounds the cost of the arithmetic. Go can neither represent a longer integer nor use more decimals. */
-const DIGITS_MAX = 30;
+const MAX_DIGITS = 30;
 
 /** Parses a duration like Go's time.ParseDuration, but without its limit of 64 bits. Returns nanoseconds, or undefined if it is invalid. */
 export function parseDurationNanos(text: string): bigint | undefined {
@@ -24,8 +24,8 @@ export function parseDurationNanos(text: string): bigint | undefined {
     const [term = "", integer = "", fraction = "", unitName = ""] = TERM.exec(text) ?? [];
     const unit = NANOS_PER_UNIT.get(unitName);
     const significant = integer.replace(/^0+/, "");
-    if (unit === undefined || (integer === "" && fraction === "") || significant.length > DIGITS_MAX) return undefined;
-    const decimals = fraction.slice(0, DIGITS_MAX);
+    if (unit === undefined || (integer === "" && fraction === "") || significant.length > MAX_DIGITS) return undefined;
+    const decimals = fraction.slice(0, MAX_DIGITS);
     nanos += (BigInt(significant + decimals) * unit) / 10n ** BigInt(decimals.length);
     at += term.length;
   } while (at < text.length);
@@ -52,4 +52,4 @@ export function formatDurationNanos(nanos: number): string {
 }
 
 /** Like formatDurationNanos, but takes milliseconds. */
-export const formatDuration = (duration_ms: number): string => formatDurationNanos(Math.round(duration_ms * 1e6));
+export const formatDuration = (durationMs: number): string => formatDurationNanos(Math.round(durationMs * 1e6));

@@ -5,16 +5,16 @@ import { retry } from "./retry.ts";
 
 /** A fake clock that advances whenever a timer is set. */
 function jumpingClock(): Clock {
-  let now_ms = 0;
-  const setTimeout: Clock["setTimeout"] = (run, delay_ms) => {
-    now_ms += delay_ms;
+  let nowMs = 0;
+  const setTimeout: Clock["setTimeout"] = (run, delayMs) => {
+    nowMs += delayMs;
     queueMicrotask(run);
     return { cancel() {} };
   };
-  return { now: () => now_ms, monotonic: () => now_ms, setTimeout, setInterval: setTimeout };
+  return { now: () => nowMs, monotonic: () => nowMs, setTimeout, setInterval: setTimeout };
 }
 
-const OPTIONS = { timeout_ms: 1000, interval_ms: 300 };
+const OPTIONS = { timeoutMs: 1000, intervalMs: 300 };
 const fail = (attempt: number) => Promise.reject(new Error(`attempt ${attempt}`));
 
 test("retry returns the first success", async () => {

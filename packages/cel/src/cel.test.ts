@@ -212,7 +212,7 @@ test("evaluations are charged for their work", () => {
   const numbers = Array.from({ length: 1000 }, (_, index) => index);
   const charged = (expression: string): number => {
     const budget = { left: 1e6 };
-    compile(expression, { variables: { self: DYN }, binds: true }).evaluate({ self: { ...self, numbers } }, { budget, cost_max: 1e6 });
+    compile(expression, { variables: { self: DYN }, binds: true }).evaluate({ self: { ...self, numbers } }, { budget, maxCost: 1e6 });
     return 1e6 - budget.left;
   };
   for (const [expression, expected] of [

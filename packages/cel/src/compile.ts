@@ -3,7 +3,7 @@ import type { Node } from "./ast.ts";
 import { Compiler, type MessageTypes, type Run, type Variable } from "./compiler.ts";
 import { estimateCost } from "./cost/estimate.ts";
 import { CompileError, CostError } from "./errors.ts";
-import { type Budget, CALL_COST_MAX, Evaluation } from "./evaluation.ts";
+import { type Budget, Evaluation, MAX_CALL_COST } from "./evaluation.ts";
 import type { Library, Overload } from "./functions.ts";
 import { fromJson } from "./json.ts";
 import { KUBERNETES } from "./library/index.ts";
@@ -25,8 +25,8 @@ export interface CompileOptions {
 }
 
 export interface EvaluateOptions {
-  /** The most that this call may cost (default CALL_COST_MAX). */
-  cost_max?: number;
+  /** The most that this call may cost (default MAX_CALL_COST). */
+  maxCost?: number;
   /** A budget that is shared with other calls. The cost of this call is subtracted from it. */
   budget?: Budget;
 }
@@ -93,11 +93,11 @@ function programOf(
     type,
     variables: referencedVariables,
     constantProblem: conversions.problem(),
-    evaluate(bindings, { cost_max = CALL_COST_MAX, budget } = {}) {
+    evaluate(bindings, { maxCost = MAX_CALL_COST, budget } = {}) {
       const slots = new Array<Value | undefined>(slotCount);
       for (const [name, variable] of variables)
         if (bindings[name] !== undefined) slots[variable.slot] = fromJson(bindings[name], variable.type);
-      const evaluation = new Evaluation(slots, budget ? Math.min(cost_max, budget.left) : cost_max, budget);
+      const evaluation = new Evaluation(slots, budget ? Math.min(maxCost, budget.left) : maxCost, budget);
       try {
         return run(evaluation);
       } catch (error) {
@@ -115,7 +115,7 @@ let standard: ReadonlyMap<string, readonly Overload[]> | undefined;
 
 /** The functions of each combination of libraries. Collecting them takes longer than compiling a short expression. */
 const extended: { libraries: readonly Library[]; functions: ReadonlyMap<string, readonly Overload[]> }[] = [];
-const EXTENDED_MAX = 16;
+const MAX_EXTENDED = 16;
 
 function functionsOf(libraries: readonly Library[]): ReadonlyMap<string, readonly Overload[]> {
   standard ??= byName(KUBERNETES);
@@ -125,7 +125,7 @@ function functionsOf(libraries: readonly Library[]): ReadonlyMap<string, readonl
   );
   if (known) return known.functions;
   const functions = byName([...KUBERNETES, ...libraries]);
-  if (extended.length < EXTENDED_MAX) extended.push({ libraries: [...libraries], functions });
+  if (extended.length < MAX_EXTENDED) extended.push({ libraries: [...libraries], functions });
   return functions;
 }
 

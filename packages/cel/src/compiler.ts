@@ -19,7 +19,7 @@ import { assignable, BOOL, type CelType, DYN, INT, isDyn, type ObjectType, OPEN,
 import { TypeValue, type Value } from "./values.ts";
 
 /** Checking a call visits all parts of the types of its arguments. Real types have fewer than ten. */
-const TYPE_SIZE_MAX = 256;
+const MAX_TYPE_SIZE = 256;
 
 export type Run = (evaluation: Evaluation) => Value;
 
@@ -122,7 +122,7 @@ export class Compiler {
 
   compile(node: Node): Compiled {
     let compiled = this.compileNode(node);
-    if (typeSize(compiled.type) > TYPE_SIZE_MAX) compiled = this.issue(node.at, "type is too complex");
+    if (typeSize(compiled.type) > MAX_TYPE_SIZE) compiled = this.issue(node.at, "type is too complex");
     this.types.set(node, compiled.type);
     return compiled;
   }

@@ -43,14 +43,14 @@ export class CostError extends Error {
 }
 
 /** As in cel-go, a message has at most this many errors. Each repeats its line of the expression, so their size is limited, too. */
-const REPORTS_MAX = 100;
-const REPORTS_CHARS_MAX = 100_000;
+const MAX_REPORTS = 100;
+const MAX_REPORTS_CHARS = 100_000;
 
 function reportAll(expression: string, issues: readonly Issue[]): string {
   const reports: string[] = [];
   let chars = 0;
   for (const issue of issues) {
-    if (reports.length >= REPORTS_MAX || chars >= REPORTS_CHARS_MAX) break;
+    if (reports.length >= MAX_REPORTS || chars >= MAX_REPORTS_CHARS) break;
     const text = report(expression, issue);
     reports.push(text);
     chars += Math.max(text.length, expression.length);

@@ -4,7 +4,7 @@ import { CostError } from "./errors.ts";
 import type { Value } from "./values.ts";
 
 /** Upstream's cost limit for one expression (apiservercel.PerCallLimit). */
-export const CALL_COST_MAX = 1_000_000;
+export const MAX_CALL_COST = 1_000_000;
 
 /**
  * The remaining cost that several expressions may use together (upstream: RuntimeCELCostBudget, 10,000,000 for the rules of one
@@ -13,7 +13,7 @@ export const CALL_COST_MAX = 1_000_000;
 export interface Budget {
   left: number;
   /** What the evaluations have used so far of the work that costs leave out. `Evaluation` maintains these. */
-  work_chars?: number;
+  workChars?: number;
   regex?: RegexBudget;
 }
 
@@ -21,22 +21,22 @@ export interface Budget {
  * Upstream's cost model counts some calls as one unit although they read their whole argument, such as size() of a string. This limits
  * the characters that such calls may read or build in one evaluation. The cost limit allows other calls 10,000,000.
  */
-const WORK_CHARS_MAX = 20_000_000;
+const MAX_WORK_CHARS = 20_000_000;
 /** The same for all evaluations that share a budget. */
-const SHARED_WORK_CHARS_MAX = 50_000_000;
+const MAX_SHARED_WORK_CHARS = 50_000_000;
 
 export class Evaluation {
   /** The values of all variables: the given bindings, and the variables of comprehensions and cel.bind. */
   readonly slots: (Value | undefined)[];
   private cost = 0;
-  private work_chars = 0;
+  private workChars = 0;
   private readonly max: number;
   private readonly shared: Omit<Budget, "left">;
 
-  constructor(slots: (Value | undefined)[], cost_max: number, shared: Omit<Budget, "left"> = {}) {
+  constructor(slots: (Value | undefined)[], maxCost: number, shared: Omit<Budget, "left"> = {}) {
     this.shared = shared;
     this.slots = slots;
-    this.max = cost_max;
+    this.max = maxCost;
   }
 
   get regexBudget(): RegexBudget {
@@ -62,9 +62,9 @@ export class Evaluation {
    * @throws CostError if there was too much
    */
   work(chars: number): void {
-    this.work_chars += chars;
-    this.shared.work_chars = (this.shared.work_chars ?? 0) + chars;
-    if (this.work_chars > WORK_CHARS_MAX || this.shared.work_chars > SHARED_WORK_CHARS_MAX) throw new CostError();
+    this.workChars += chars;
+    this.shared.workChars = (this.shared.workChars ?? 0) + chars;
+    if (this.workChars > MAX_WORK_CHARS || this.shared.workChars > MAX_SHARED_WORK_CHARS) throw new CostError();
   }
 
   /** Counts the visit of list items or map entries as work. */

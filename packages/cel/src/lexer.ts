@@ -21,8 +21,8 @@ const QUOTED = /`([a-zA-Z0-9_.\-/ ]+)`/y;
 const STRING = /(?:[rR]?[bB]?|[bB][rR])(?:"""|'''|"|')/y;
 const OPERATOR = /\.\?|\[\?|&&|\|\||==|!=|<=|>=|[-+*/%<>!?:.,()[\]{}]/y;
 const KEYWORDS = new Map<string, Value>(Object.entries({ true: true, false: false, null: null }));
-const INT_MAX = 2n ** 63n;
-const UINT_MAX = 2n ** 64n;
+const MAX_INT = 2n ** 63n;
+const MAX_UINT = 2n ** 64n;
 
 /** Skips unrecognized input and reports it in `issues`. */
 export function tokenize(text: string, issues: Issue[]): Token[] {
@@ -81,12 +81,12 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
 function numberOf(literal: string, fail: (message: string, at: number) => never, at: number): Value {
   if (/[uU]$/.test(literal)) {
     const value = BigInt(literal.slice(0, -1));
-    return value < UINT_MAX ? new Uint(value) : fail("invalid uint literal", at);
+    return value < MAX_UINT ? new Uint(value) : fail("invalid uint literal", at);
   }
   if (/^0[xX]/.test(literal) || /^\d+$/.test(literal)) {
     const value = BigInt(literal);
     // 2^63 is accepted here, because it is valid after a minus. The parser checks this.
-    return value <= INT_MAX ? value : fail("invalid int literal", at);
+    return value <= MAX_INT ? value : fail("invalid int literal", at);
   }
   return Number.isFinite(Number(literal)) ? Number(literal) : fail("invalid double literal", at);
 }

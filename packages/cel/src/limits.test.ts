@@ -42,7 +42,7 @@ test("the work of regular expressions is limited, whether it is compiling or mat
 
 test("evaluations that share a budget also share the limit on their work", () => {
   const program = compile("text.size() > 0", { variables: { text: STRING } });
-  const budget = { left: 1e6, work_chars: 49_500_000 };
+  const budget = { left: 1e6, workChars: 49_500_000 };
   assert.equal(program.evaluate({ text: LONG }, { budget }), true);
   assert.throws(() => program.evaluate({ text: LONG }, { budget }), CostError);
 });

@@ -5,11 +5,11 @@ import { isReserved, type Token, tokenize } from "./lexer.ts";
 import { memberMacro } from "./macros.ts";
 
 /** The deepest nesting that is allowed, as in cel-go. The limit is needed because the later steps are recursive. */
-const DEPTH_MAX = 250;
+const MAX_DEPTH = 250;
 /** The longest expression in code points, as in upstream. */
-const LENGTH_MAX = 100_000;
+const MAX_LENGTH = 100_000;
 /** The longest chain such as a+b+c…, because a chain is a deep tree as well. */
-const CHAIN_MAX = 1_000;
+const MAX_CHAIN = 1_000;
 
 const RELATIONS = new Set(["==", "!=", "<", "<=", ">", ">=", "in"]);
 
@@ -18,8 +18,8 @@ const RELATIONS = new Set(["==", "!=", "<", "<=", ">", ">=", "in"]);
  * @throws CompileError with the first syntax error
  */
 export function parse(text: string, binds = false): Node {
-  if (text.length > LENGTH_MAX) {
-    throw new CompileError("", [{ at: 0, message: `expression code point size exceeds limit: size: ${text.length}, limit ${LENGTH_MAX}` }]);
+  if (text.length > MAX_LENGTH) {
+    throw new CompileError("", [{ at: 0, message: `expression code point size exceeds limit: size: ${text.length}, limit ${MAX_LENGTH}` }]);
   }
   const issues: Issue[] = [];
   const tokens = tokenize(text, issues);
@@ -114,7 +114,7 @@ class Parser {
   }
 
   private nested<T>(parse: () => T): T {
-    if (++this.depth > DEPTH_MAX) this.fail(this.peek.at, `expression recursion limit exceeded: ${DEPTH_MAX}`);
+    if (++this.depth > MAX_DEPTH) this.fail(this.peek.at, `expression recursion limit exceeded: ${MAX_DEPTH}`);
     try {
       return parse();
     } finally {
@@ -152,7 +152,7 @@ class Parser {
     let left = parseOperand();
     for (let chain = 0; this.peek.kind === "op" && operators.has(this.peek.text); chain++) {
       const { text, at } = this.take();
-      if (chain >= CHAIN_MAX) this.fail(at, `expression recursion limit exceeded: ${CHAIN_MAX}`);
+      if (chain >= MAX_CHAIN) this.fail(at, `expression recursion limit exceeded: ${MAX_CHAIN}`);
       left = { kind: "call", at, name: text === "in" ? "@in" : `_${text}_`, target: undefined, args: [left, parseOperand()] };
     }
     return left;
@@ -186,7 +186,7 @@ class Parser {
     let node = first;
     for (let chain = 0; ; chain++) {
       const token = this.peek;
-      if (chain > CHAIN_MAX) this.fail(token.at, `expression recursion limit exceeded: ${CHAIN_MAX}`);
+      if (chain > MAX_CHAIN) this.fail(token.at, `expression recursion limit exceeded: ${MAX_CHAIN}`);
       if (this.accept(".") || this.accept(".?")) node = this.selection(node, token);
       else if (this.accept("[") || this.accept("[?")) {
         if (this.atEnd) this.unexpected(EXPRESSION.replace("'!', ", "'!', '?', "));

@@ -4,11 +4,11 @@ import { findFrom } from "@flotilla/api/custom/regex-search.ts";
 import { CostError, EvaluationError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 
-const PATTERN_CHARS_MAX = 10_000;
+const MAX_PATTERN_CHARS = 10_000;
 
 /** @throws EvaluationError with the message of Go's regexp; RegexBudgetError */
 export function compileRegex(pattern: string): ReturnType<typeof compilePattern> {
-  if (pattern.length > PATTERN_CHARS_MAX) throw new EvaluationError("error parsing regexp: expression too large");
+  if (pattern.length > MAX_PATTERN_CHARS) throw new EvaluationError("error parsing regexp: expression too large");
   try {
     return compilePattern(pattern);
   } catch (error) {

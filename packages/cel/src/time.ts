@@ -7,9 +7,9 @@ const RFC3339 = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?(
 
 export function parseTimestamp(text: string): Timestamp {
   const match = RFC3339.exec(text);
-  const time_ms = match?.[8] ? Date.parse(`${text.slice(0, 19).toUpperCase()}${match[8].toUpperCase()}`) : Number.NaN;
-  if (!match || Number.isNaN(time_ms)) throw new EvaluationError(`invalid timestamp: ${JSON.stringify(text)}`);
-  return new Timestamp(BigInt(time_ms) * 1_000_000n + BigInt((match[7] ?? "").padEnd(9, "0")));
+  const timeMs = match?.[8] ? Date.parse(`${text.slice(0, 19).toUpperCase()}${match[8].toUpperCase()}`) : Number.NaN;
+  if (!match || Number.isNaN(timeMs)) throw new EvaluationError(`invalid timestamp: ${JSON.stringify(text)}`);
+  return new Timestamp(BigInt(timeMs) * 1_000_000n + BigInt((match[7] ?? "").padEnd(9, "0")));
 }
 
 export function formatTimestamp({ nanos }: Timestamp): string {

@@ -1,14 +1,14 @@
 /**
- * The types that the checker uses. `size_max` limits the size that cost estimates assume (cost/estimate.ts): the number of
+ * The types that the checker uses. `maxSize` limits the size that cost estimates assume (cost/estimate.ts): the number of
  * characters, bytes, elements or entries.
  */
 
 export type CelType =
   /** A `nullable` type is checked like any other, but its values may be null at run time. */
-  | { kind: "simple"; name: SimpleName; size_max?: number; nullable?: true }
-  | { kind: "list"; element: CelType; unordered?: boolean; size_max?: number }
+  | { kind: "simple"; name: SimpleName; maxSize?: number; nullable?: true }
+  | { kind: "list"; element: CelType; unordered?: boolean; maxSize?: number }
   // With `sizedFields`, estimates know the size of `map.key`, too, and not only that of `map["key"]`.
-  | { kind: "map"; key: CelType; value: CelType; size_max?: number; sizedFields?: true }
+  | { kind: "map"; key: CelType; value: CelType; maxSize?: number; sizedFields?: true }
   | ObjectType
   | { kind: "optional"; value: CelType }
   /** A type that a library defines, such as Quantity or URL. */
@@ -39,7 +39,7 @@ export interface FieldType {
 
 type Simple = Extract<CelType, { kind: "simple" }>;
 /** The types whose values have a size. */
-type Sized = Extract<CelType, { size_max?: number }>;
+type Sized = Extract<CelType, { maxSize?: number }>;
 const simple = (name: SimpleName): Simple => ({ kind: "simple", name });
 
 export const DYN = simple("dyn");
@@ -59,7 +59,7 @@ export const TYPE = simple("type");
 export const listOf = (element: CelType, unordered = false): Sized => ({ kind: "list", element, ...(unordered ? { unordered } : {}) });
 export const mapOf = (key: CelType, value: CelType): Sized => ({ kind: "map", key, value });
 /** Returns the same type with a limit for the size of its values. */
-export const atMost = <T extends Sized>(type: T, size_max: number): T => ({ ...type, size_max });
+export const atMost = <T extends Sized>(type: T, maxSize: number): T => ({ ...type, maxSize });
 export const optionalOf = (value: CelType): CelType => ({ kind: "optional", value });
 export const opaque = (name: string): CelType => ({ kind: "opaque", name });
 

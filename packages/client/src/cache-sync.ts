@@ -12,7 +12,7 @@ export class CacheSyncWaiter {
   private readonly deps: { clock: Clock; log: Logger };
   private readonly informers: readonly InformerSync[];
   /** Monotonic time at which the wait began. */
-  private since_ms = Number.POSITIVE_INFINITY;
+  private sinceMs = Number.POSITIVE_INFINITY;
 
   constructor(deps: { clock: Clock; log: Logger }, informers: readonly InformerSync[]) {
     this.deps = deps;
@@ -22,7 +22,7 @@ export class CacheSyncWaiter {
   /** Resolves when all caches have synced or `signal` has aborted. */
   async wait(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.deps;
-    this.since_ms = clock.monotonic();
+    this.sinceMs = clock.monotonic();
     const timer = clock.setTimeout(() => log.error("timed out waiting for caches to sync", { why: this.fault() }), CACHE_SYNC_TIMEOUT_MS);
     await Promise.race([Promise.all(this.informers.map((informer) => informer.synced())), untilAborted(signal)]);
     timer.cancel();
@@ -30,9 +30,9 @@ export class CacheSyncWaiter {
 
   /** Returns which caches haven't synced if the timeout has passed, otherwise undefined. */
   fault(): string | undefined {
-    const waited_ms = this.deps.clock.monotonic() - this.since_ms;
-    if (waited_ms < CACHE_SYNC_TIMEOUT_MS) return undefined;
+    const waitedMs = this.deps.clock.monotonic() - this.sinceMs;
+    if (waitedMs < CACHE_SYNC_TIMEOUT_MS) return undefined;
     const missing = this.informers.filter((informer) => !informer.hasSynced()).map(({ type }) => type.resource);
-    return missing.length === 0 ? undefined : `no list of ${missing.join(", ")} for ${Math.round(waited_ms / 1000)} s`;
+    return missing.length === 0 ? undefined : `no list of ${missing.join(", ")} for ${Math.round(waitedMs / 1000)} s`;
   }
 }

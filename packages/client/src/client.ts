@@ -100,7 +100,7 @@ export interface WatchOptions {
   fieldSelector?: string;
   resourceVersion?: string;
   allowBookmarks?: boolean;
-  timeout_seconds?: number;
+  timeoutSeconds?: number;
   signal?: AbortSignal;
 }
 

@@ -14,9 +14,9 @@ export interface TokenSource {
  * monotonic clock stops while the host sleeps, and the wall clock may be set back.
  */
 export function startAging(clock: Clock): () => number {
-  const wall_ms = clock.now();
-  const monotonic_ms = clock.monotonic();
-  return () => Math.max(clock.now() - wall_ms, clock.monotonic() - monotonic_ms);
+  const wallMs = clock.now();
+  const monotonicMs = clock.monotonic();
+  return () => Math.max(clock.now() - wallMs, clock.monotonic() - monotonicMs);
 }
 
 /** client-go also rereads a token file once a minute. */
@@ -30,12 +30,12 @@ export function bearerToken(credentials: Credentials, deps: { clock: Clock; read
   if (credentials.kind === "none") return () => undefined;
   if (credentials.kind === "token") return () => credentials.token;
   let token: string | undefined;
-  let age_ms = () => Number.POSITIVE_INFINITY;
+  let ageMs = () => Number.POSITIVE_INFINITY;
   return () => {
-    if (age_ms() >= REREAD_MS) {
+    if (ageMs() >= REREAD_MS) {
       try {
         token = deps.readFile(credentials.path).trim();
-        age_ms = startAging(deps.clock);
+        ageMs = startAging(deps.clock);
       } catch (error) {
         if (token === undefined) throw error;
       }

@@ -36,11 +36,11 @@ export interface Sink<T> {
 
 const PAGE_ITEMS = 1_000;
 /** Upstream uses a random time between five and ten minutes, to spread the watches over restarted servers. */
-const WATCH_TIMEOUT_S = 300;
+const WATCH_TIMEOUT_SECONDS = 300;
 /** If a watch closes sooner than this without events, the next attempt backs off. */
 const HOT_LOOP_MS = 1_000;
 /** Restarted servers are available again within a second or two, and controllers should notice that soon. */
-const BACKOFF = { initial_ms: 50, max_ms: 1_500, jitter: 0.5 };
+const BACKOFF = { initialMs: 50, maxMs: 1_500, jitter: 0.5 };
 
 /**
  * The Reflector (client-go's ListAndWatch): keeps a sink in sync with the server by listing the objects and then watching from that
@@ -60,7 +60,7 @@ export async function reflect<T>(
   let from = consistentRead ? "" : "0";
   let version: string | undefined;
   while (!signal.aborted) {
-    const opened_ms = clock.monotonic();
+    const openedMs = clock.monotonic();
     const listed = version === undefined;
     let progressed = false;
     try {
@@ -73,7 +73,7 @@ export async function reflect<T>(
         ...filter,
         resourceVersion: version,
         allowBookmarks: true,
-        timeout_seconds: WATCH_TIMEOUT_S + Math.floor(deps.random.next() * WATCH_TIMEOUT_S),
+        timeoutSeconds: WATCH_TIMEOUT_SECONDS + Math.floor(deps.random.next() * WATCH_TIMEOUT_SECONDS),
         signal,
       });
       for await (const event of events) {
@@ -87,10 +87,10 @@ export async function reflect<T>(
       }
       backoff.reset("");
       // The server closed the watch normally. Reopen it immediately, unless it was too short-lived.
-      if (!progressed && clock.monotonic() - opened_ms < HOT_LOOP_MS) await sleep(clock, backoff.next(""), signal);
+      if (!progressed && clock.monotonic() - openedMs < HOT_LOOP_MS) await sleep(clock, backoff.next(""), signal);
     } catch (error) {
       if (signal.aborted) return;
-      if (progressed || clock.monotonic() - opened_ms >= HOT_LOOP_MS) backoff.reset("");
+      if (progressed || clock.monotonic() - openedMs >= HOT_LOOP_MS) backoff.reset("");
       if (isExpired(error)) {
         log.debug("watch expired, listing again", { resource: type.resource });
         version = undefined;

@@ -9,7 +9,7 @@ const parse = (pools: string) =>
 test("pools keep their subnets, and only their counts can change", () => {
   const first = planPools([], parse("[{name: gpu, count: 2, resources: {cpu: 8, gpus: 4}, taints: [], startLatency: 2s}]"), 5).pools;
   assert.deepEqual(first[0]?.capacity, { cpu: "8", memory: "256Gi", pods: "110", "nvidia.com/gpu": "4" });
-  assert.deepEqual([first[0]?.taints, first[0]?.startLatency_ms], [[], 2000]);
+  assert.deepEqual([first[0]?.taints, first[0]?.startLatencyMs], [[], 2000]);
   assert.deepEqual(planPools(first, undefined, 7), { pools: [first[0], { ...first[1], count: 7 }], refused: [] });
   const replaced = planPools(first, parse("[{name: big, count: 1}, {name: hollow, count: 1}]"), undefined).pools;
   assert.deepEqual(

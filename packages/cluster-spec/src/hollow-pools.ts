@@ -20,11 +20,11 @@ export function poolsFrom(docs: readonly HollowPoolDoc[], errors: FieldErrors): 
   return docs.map(({ resources: { gpus, ...resources } = {}, startLatency = "0s", ...settings }, i) => {
     const path = `hollowNodePools[${i}].`;
     if (docs.slice(0, i).some(({ name }) => name === settings.name)) errors.duplicate(`${path}name`, settings.name);
-    const startLatency_ms = parseDuration(startLatency);
-    if (startLatency_ms === undefined) errors.invalid(`${path}startLatency`, startLatency, "must be a duration such as 500ms or 2s");
+    const startLatencyMs = parseDuration(startLatency);
+    if (startLatencyMs === undefined) errors.invalid(`${path}startLatency`, startLatency, "must be a duration such as 500ms or 2s");
     const amounts = Object.entries({ ...resources, ...(gpus && { [GPU_RESOURCE]: gpus }) });
     const capacity = Object.fromEntries(amounts.map(([name, value]) => [name, typeof value === "string" ? value : JSON.stringify(value)]));
-    const pool = hollowPool({ ...settings, capacity, startLatency_ms });
+    const pool = hollowPool({ ...settings, capacity, startLatencyMs });
     validateHollowPool(pool, path, errors);
     return pool;
   });

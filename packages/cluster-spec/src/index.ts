@@ -49,7 +49,7 @@ export {
   type NodeSpec,
   nodeAddress,
   nodeCountOf,
-  nodeLeaseDuration_s,
+  nodeLeaseDurationSeconds,
   nodesOf,
   type PortMapping,
   readSpec,

@@ -63,15 +63,15 @@ const GROWING = new Set(["etcd", "kube-apiserver", "kube-controller-manager", "k
  * outlive the young generation. A change restarts the components, so there are few steps.
  */
 const HEAP_STEPS = [
-  { nodes: 2000, factor: 8, young_mb: 64 },
-  { nodes: 500, factor: 4, young_mb: 16 },
-  { nodes: 100, factor: 2, young_mb: 16 },
+  { nodes: 2000, factor: 8, youngMb: 64 },
+  { nodes: 500, factor: 4, youngMb: 16 },
+  { nodes: 100, factor: 2, youngMb: 16 },
 ];
-const HEAP_MB_MAX = 4096;
+const MAX_HEAP_MB = 4096;
 
-function heapFlags(component: string, { factor = 1, young_mb = SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT } = {}): string[] {
-  const old_mb = Math.min((HEAP_MB[component] ?? HEAP_MB[bundleOf(component)] ?? 256) * factor, HEAP_MB_MAX);
-  return [`--max-semi-space-size=${young_mb}`, `--max-old-space-size=${old_mb}`];
+function heapFlags(component: string, { factor = 1, youngMb = SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT } = {}): string[] {
+  const oldMb = Math.min((HEAP_MB[component] ?? HEAP_MB[bundleOf(component)] ?? 256) * factor, MAX_HEAP_MB);
+  return [`--max-semi-space-size=${youngMb}`, `--max-old-space-size=${oldMb}`];
 }
 
 /** Returns the variables that raise a component's heap limits in a cluster with this many nodes, or undefined if its defaults suffice. */

@@ -122,13 +122,13 @@ export class SpecError extends Error {
   override name = "SpecError";
 }
 
-const CONTROL_PLANES_MAX = 7;
+const MAX_CONTROL_PLANES = 7;
 /** Workers have the addresses .21 to .199 of the node subnet. */
-const WORKERS_MAX = 179;
+const MAX_WORKERS = 179;
 /** What one pod subnet has room for. Upstream supports 5,000 nodes. */
-const HOLLOW_NODES_MAX = 8192;
+const MAX_HOLLOW_NODES = 8192;
 /** Beyond this, lease renewals alone would overload the control plane. */
-const RENEWALS_PER_S_MAX = 1000;
+const MAX_RENEWALS_PER_SECOND = 1000;
 
 /** @throws SpecError that names the invalid flag and its allowed values */
 export function validateSpec(spec: ClusterSpec): void {
@@ -144,16 +144,16 @@ export function validateSpec(spec: ClusterSpec): void {
 function checkHollowNodes(spec: ClusterSpec): void {
   const count = hollowCountOf(spec);
   if (count === 0) return;
-  if (!(count > 0 && count <= HOLLOW_NODES_MAX)) throw new SpecError(`${count} hollow nodes: use 0 to ${HOLLOW_NODES_MAX} in all pools`);
+  if (!(count > 0 && count <= MAX_HOLLOW_NODES)) throw new SpecError(`${count} hollow nodes: use 0 to ${MAX_HOLLOW_NODES} in all pools`);
   if (spec.cloud)
     throw new SpecError("hollow nodes can't be combined with --cloud, which would delete them because they have no instances");
   if (spec.federation) throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
   if (familiesOf(spec.network).includes("IPv6")) throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
-  const renewal_s = nodeLeaseDuration_s(spec) / 4;
-  if (count / renewal_s > RENEWALS_PER_S_MAX) {
-    const limit = Math.floor(RENEWALS_PER_S_MAX * renewal_s);
+  const renewalSeconds = nodeLeaseDurationSeconds(spec) / 4;
+  if (count / renewalSeconds > MAX_RENEWALS_PER_SECOND) {
+    const limit = Math.floor(MAX_RENEWALS_PER_SECOND * renewalSeconds);
     throw new SpecError(
-      `${count} hollow nodes can't renew their leases every ${renewal_s} s; use at most ${limit}, or the default failover`,
+      `${count} hollow nodes can't renew their leases every ${renewalSeconds} s; use at most ${limit}, or the default failover`,
     );
   }
   const real = new Set(spec.nodes.map(({ name }) => name));
@@ -163,11 +163,11 @@ function checkHollowNodes(spec: ClusterSpec): void {
 
 /** @throws SpecError */
 export function checkCounts(controlPlanes: number, workers: number): void {
-  if (!Number.isInteger(controlPlanes) || controlPlanes < 1 || controlPlanes > CONTROL_PLANES_MAX) {
-    throw new SpecError(`--control-planes ${controlPlanes}: use 1 to ${CONTROL_PLANES_MAX}; an odd number is best for quorum`);
+  if (!Number.isInteger(controlPlanes) || controlPlanes < 1 || controlPlanes > MAX_CONTROL_PLANES) {
+    throw new SpecError(`--control-planes ${controlPlanes}: use 1 to ${MAX_CONTROL_PLANES}; an odd number is best for quorum`);
   }
-  if (!Number.isInteger(workers) || workers < 0 || workers > WORKERS_MAX) {
-    throw new SpecError(`--workers ${workers}: use 0 to ${WORKERS_MAX}`);
+  if (!Number.isInteger(workers) || workers < 0 || workers > MAX_WORKERS) {
+    throw new SpecError(`--workers ${workers}: use 0 to ${MAX_WORKERS}`);
   }
 }
 
@@ -222,7 +222,7 @@ export const workersOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.
 export const hollowCountOf = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
   hollowPools.reduce((sum, { count }) => sum + count, 0);
 /** The duration of a node's lease. Hollow nodes need that of the kubelets, because the node lifecycle controller expects it. */
-export const nodeLeaseDuration_s = (spec: ClusterSpec): number =>
+export const nodeLeaseDurationSeconds = (spec: ClusterSpec): number =>
   Number({ ...failoverFlags(spec, "kubelet"), ...spec.flags.kubelet }["node-lease-duration-seconds"] ?? 40);
 /** The number of all nodes, real and hollow. */
 export const nodeCountOf = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): number => spec.nodes.length + hollowCountOf(spec);

@@ -21,7 +21,7 @@ export interface WatchOptions<T> {
   /** Whether an update counts. By default each one does. */
   changed?(object: Stored<T>, old: Stored<T>): boolean;
   /** Debounce delay before the key is enqueued. Further events within that time are batched with the first. */
-  debounce_ms?: number;
+  debounceMs?: number;
 }
 
 /** Returns the object's own key. */

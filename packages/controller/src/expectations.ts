@@ -6,7 +6,7 @@ const TIMEOUT_MS = 5 * 60_000;
 interface Expected {
   creations: number;
   deletions: Set<string>;
-  at_ms: number;
+  atMs: number;
 }
 
 /**
@@ -25,7 +25,7 @@ export class ControllerExpectations {
   /** Returns true if the cache shows everything that was requested, or if the timeout has passed. */
   satisfied(key: string): boolean {
     const entry = this.entries.get(key);
-    return !entry || this.clock.monotonic() - entry.at_ms > TIMEOUT_MS;
+    return !entry || this.clock.monotonic() - entry.atMs > TIMEOUT_MS;
   }
 
   expectCreations(key: string, count: number): void {
@@ -59,11 +59,11 @@ export class ControllerExpectations {
 
   private entry(key: string): Expected {
     let entry = this.entries.get(key);
-    if (!entry || this.clock.monotonic() - entry.at_ms > TIMEOUT_MS) {
-      entry = { creations: 0, deletions: new Set(), at_ms: 0 };
+    if (!entry || this.clock.monotonic() - entry.atMs > TIMEOUT_MS) {
+      entry = { creations: 0, deletions: new Set(), atMs: 0 };
       this.entries.set(key, entry);
     }
-    entry.at_ms = this.clock.monotonic();
+    entry.atMs = this.clock.monotonic();
     return entry;
   }
 

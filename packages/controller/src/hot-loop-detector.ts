@@ -3,7 +3,7 @@ const IMMEDIATE_MS = 100;
 /** This many consecutive requeues are not delayed, because a busy object legitimately has many events. */
 const UNTHROTTLED_REQUEUES = 100;
 /** Each further requeue waits one millisecond longer than the previous one, up to this limit. */
-const WAIT_MS_MAX = 1_000;
+const MAX_WAIT_MS = 1_000;
 
 /**
  * Counts the consecutive immediate requeues of each key. This detects hot loops, such as two controllers that undo each other's changes.
@@ -13,25 +13,25 @@ export class HotLoopDetector {
   /** Immediately requeued keys that are now queued or being processed, with their number of consecutive requeues. */
   private readonly requeueCounts = new Map<string, number>();
   /** Keys that have just been processed, oldest first. */
-  private readonly recent = new Map<string, { times: number; at_ms: number }>();
+  private readonly recent = new Map<string, { times: number; atMs: number }>();
 
   /** Records that the key was added. @returns its number of consecutive requeues, and the resulting delay */
-  added(key: string, now_ms: number): { times: number; wait_ms: number } {
+  added(key: string, nowMs: number): { times: number; waitMs: number } {
     const before = this.recent.get(key);
     this.recent.delete(key);
-    const again = before !== undefined && now_ms - before.at_ms <= IMMEDIATE_MS;
+    const again = before !== undefined && nowMs - before.atMs <= IMMEDIATE_MS;
     const times = again ? before.times + 1 : (this.requeueCounts.get(key) ?? 0);
     if (times > 0) this.requeueCounts.set(key, times);
-    return { times, wait_ms: Math.min(Math.max(times - UNTHROTTLED_REQUEUES, 0), WAIT_MS_MAX) };
+    return { times, waitMs: Math.min(Math.max(times - UNTHROTTLED_REQUEUES, 0), MAX_WAIT_MS) };
   }
 
   /** Records that the key has been processed. */
-  processed(key: string, now_ms: number): void {
+  processed(key: string, nowMs: number): void {
     this.recent.delete(key);
-    this.recent.set(key, { times: this.requeueCounts.get(key) ?? 0, at_ms: now_ms });
+    this.recent.set(key, { times: this.requeueCounts.get(key) ?? 0, atMs: nowMs });
     this.requeueCounts.delete(key);
-    for (const [old, { at_ms }] of this.recent) {
-      if (now_ms - at_ms <= IMMEDIATE_MS) break;
+    for (const [old, { atMs }] of this.recent) {
+      if (nowMs - atMs <= IMMEDIATE_MS) break;
       this.recent.delete(old);
     }
   }

@@ -6,7 +6,7 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { Manager, type ManagerOptions } from "./manager.ts";
 
-const ELECTION = { namespace: "kube-system", name: "test", leaseDuration_ms: 15_000, renewDeadline_ms: 10_000, retryPeriod_ms: 2_000 };
+const ELECTION = { namespace: "kube-system", name: "test", leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
 
 function setUp() {
   const clock = new FakeClock();

@@ -8,9 +8,9 @@ import { type QueueMetrics, type QueueOptions, WorkQueue } from "./work-queue.ts
 export type Result =
   | {
       /** Reconcile after this time even if nothing changes. */
-      requeueAfter_ms?: number | undefined;
+      requeueAfterMs?: number | undefined;
       /** Don't reconcile again for this long. Changes in that time are batched. */
-      cooldown_ms?: number;
+      cooldownMs?: number;
     }
   | undefined;
 
@@ -68,7 +68,7 @@ export class Reconciler {
   private readonly queueMetrics: QueueMetrics | undefined;
   private finished: Promise<void> = Promise.resolve();
   /** Keys being reconciled, with the time at which that began. */
-  private readonly startedAt_ms = new Map<string, number>();
+  private readonly startedAtMs = new Map<string, number>();
 
   constructor(deps: ReconcilerDeps, options: ReconcilerOptions) {
     this.deps = deps;
@@ -84,16 +84,16 @@ export class Reconciler {
 
   /** Enqueues the keys that each event of `source` maps to. @returns a function that unsubscribes */
   watch<T>(source: EventSource<T>, keysOf: KeysOf<T>, options: WatchOptions<T> = {}): () => void {
-    return keyEvents(source, keysOf, (key) => this.queue.addAfter(key, options.debounce_ms ?? 0), options);
+    return keyEvents(source, keysOf, (key) => this.queue.addAfter(key, options.debounceMs ?? 0), options);
   }
 
   /** Health check: returns an error message, or undefined if every worker makes progress or is idle. */
   fault(): string | undefined {
     const syncError = this.cacheSync.fault();
     if (syncError) return `${this.options.name}: ${syncError}`;
-    for (const [key, startedAt_ms] of this.startedAt_ms) {
-      const took_ms = this.deps.clock.monotonic() - startedAt_ms;
-      if (took_ms > STUCK_MS) return `${this.options.name} has been working on ${key} for ${Math.round(took_ms / 1000)} s`;
+    for (const [key, startedAtMs] of this.startedAtMs) {
+      const tookMs = this.deps.clock.monotonic() - startedAtMs;
+      if (tookMs > STUCK_MS) return `${this.options.name} has been working on ${key} for ${Math.round(tookMs / 1000)} s`;
     }
     return undefined;
   }
@@ -117,10 +117,10 @@ export class Reconciler {
 
   private async runWorker(signal: AbortSignal): Promise<void> {
     for (let key = await this.queue.take(); key !== undefined; key = await this.queue.take()) {
-      this.startedAt_ms.set(key, this.deps.clock.monotonic());
+      this.startedAtMs.set(key, this.deps.clock.monotonic());
       const result = await this.processKey(key, signal);
-      this.startedAt_ms.delete(key);
-      this.queue.done(key, result?.cooldown_ms);
+      this.startedAtMs.delete(key);
+      this.queue.done(key, result?.cooldownMs);
     }
   }
 
@@ -141,17 +141,17 @@ export class Reconciler {
   private async processKey(key: string, signal: AbortSignal): Promise<Result> {
     const { log, metrics, clock } = this.deps;
     const { name } = this.options;
-    const started_ms = clock.monotonic();
+    const startedMs = clock.monotonic();
     const finish = (outcome: "success" | "error" | "requeue" | "terminal") => {
       metrics?.reconciled?.(name, outcome);
-      this.queueMetrics?.processed((clock.monotonic() - started_ms) / 1000);
+      this.queueMetrics?.processed((clock.monotonic() - startedMs) / 1000);
     };
     try {
       const result = (await this.options.reconcile(key, signal)) as Result;
       this.queue.forget(key);
-      const requeueAfter_ms = result?.requeueAfter_ms;
-      if (requeueAfter_ms !== undefined) this.queue.addAfter(key, Math.max(requeueAfter_ms, 1));
-      finish(requeueAfter_ms === undefined ? "success" : "requeue");
+      const requeueAfterMs = result?.requeueAfterMs;
+      if (requeueAfterMs !== undefined) this.queue.addAfter(key, Math.max(requeueAfterMs, 1));
+      finish(requeueAfterMs === undefined ? "success" : "requeue");
       return result;
     } catch (error) {
       if (signal.aborted) return;

@@ -39,7 +39,7 @@ test("a delay of months is cut to the longest that a timer supports", () => {
   const clock = new FakeClock();
   const q = new WorkQueue({ clock, random: seededRandom(1) });
   q.addAfter("a", 2 ** 31 * 1000);
-  assert.equal(clock.nextTimer_ms(), 2 ** 31 - 1);
+  assert.equal(clock.nextTimerMs(), 2 ** 31 - 1);
   q.close();
 });
 
@@ -49,7 +49,7 @@ test("a reconciler backs off after errors, requeues on request, and does not ret
   const at: string[] = [];
   const script: Record<string, (() => unknown)[]> = {
     retry: [() => Promise.reject(apiError("Conflict", "x")), () => Promise.reject(new Error("y")), () => undefined],
-    later: [() => ({ requeueAfter_ms: 1_000 }), () => undefined],
+    later: [() => ({ requeueAfterMs: 1_000 }), () => undefined],
     gone: [
       () =>
         Promise.reject(new ApiError({ ...apiError("Forbidden", "x").status, details: { causes: [{ reason: "NamespaceTerminating" }] } })),
@@ -87,7 +87,7 @@ test("keys that keep requeueing themselves do not block the event loop and are s
         if (key === "self") r.queue.add("self");
         if (key === "ping") r.queue.add("pong");
         if (key === "pong") r.queue.add("ping");
-        return key === "soon" ? { requeueAfter_ms: 0 } : undefined;
+        return key === "soon" ? { requeueAfterMs: 0 } : undefined;
       },
     },
   );

@@ -6,7 +6,7 @@ export interface QueueMetrics {
   /** Called when a key is added that wasn't waiting yet. */
   added(): void;
   /** Called when a worker gets a key. */
-  taken(waited_seconds: number): void;
+  taken(waitedSeconds: number): void;
   /** Called when the queue is closed, with the number of keys that were still waiting. */
   dropped(count: number): void;
   /** Called when a key has failed and is added again with backoff. */
@@ -17,15 +17,15 @@ export interface QueueMetrics {
 
 export interface QueueOptions {
   /** Initial and maximum backoff of `addRateLimited`. */
-  initial_ms?: number;
-  max_ms?: number;
+  initialMs?: number;
+  maxMs?: number;
   /** Called if a key is throttled after `times` consecutive immediate requeues. */
   slowed?(key: string, times: number): void;
   metrics?: QueueMetrics | undefined;
 }
 
 /** Upstream waits up to 1000 s. A shorter limit lets users see a cluster recover soon after its repair. */
-const DEFAULTS = { initial_ms: 5, max_ms: 30_000 };
+const DEFAULTS = { initialMs: 5, maxMs: 30_000 };
 /** Node's timers hold 31 bits and fire at once if the delay is longer. A key with a longer delay is reconciled early instead. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** This many keys are given to workers before the event loop handles timers and sockets again. */
@@ -46,11 +46,11 @@ export class WorkQueue {
   private readonly slowed: QueueOptions["slowed"];
   private readonly metrics: QueueOptions["metrics"];
   /** When each waiting key was added, including dirty and throttled keys. It is only filled if there are metrics. */
-  private readonly addedAt_ms = new Map<string, number>();
+  private readonly addedAtMs = new Map<string, number>();
   private readonly queued = new Set<string>();
   private readonly processing = new Set<string>();
   private readonly dirty = new Set<string>();
-  private readonly delayed = new Map<string, { timer: Timer; at_ms: number }>();
+  private readonly delayed = new Map<string, { timer: Timer; atMs: number }>();
   private readonly cooldowns = new Map<string, Timer>();
   private readonly waiters: ((key: string | undefined) => void)[] = [];
   /** Number of keys given to workers since the event loop last ran. */
@@ -76,15 +76,15 @@ export class WorkQueue {
       this.dirty.add(key);
       return;
     }
-    const { times, wait_ms } = this.hotLoops.added(key, this.clock.monotonic());
-    if (wait_ms === 0) this.enqueue(key);
-    else if (this.delay(key, wait_ms, () => this.enqueue(key))) this.slowed?.(key, times);
+    const { times, waitMs } = this.hotLoops.added(key, this.clock.monotonic());
+    if (waitMs === 0) this.enqueue(key);
+    else if (this.delay(key, waitMs, () => this.enqueue(key))) this.slowed?.(key, times);
   }
 
-  addAfter(key: string, delay_ms: number): void {
+  addAfter(key: string, delayMs: number): void {
     if (this.closed) return;
-    if (delay_ms <= 0) this.add(key);
-    else this.delay(key, Math.min(delay_ms, LONGEST_TIMER_MS), () => this.add(key));
+    if (delayMs <= 0) this.add(key);
+    else this.delay(key, Math.min(delayMs, LONGEST_TIMER_MS), () => this.add(key));
   }
 
   /** Adds a key that failed. Each failure doubles the delay until `forget` is called. */
@@ -110,12 +110,12 @@ export class WorkQueue {
     });
   }
 
-  /** @param cooldown_ms the key counts as being processed for this much longer, although its worker is free */
-  done(key: string, cooldown_ms = 0): void {
-    if (cooldown_ms > 0 && !this.closed) {
+  /** @param cooldownMs the key counts as being processed for this much longer, although its worker is free */
+  done(key: string, cooldownMs = 0): void {
+    if (cooldownMs > 0 && !this.closed) {
       this.cooldowns.set(
         key,
-        this.clock.setTimeout(() => this.done(key), cooldown_ms),
+        this.clock.setTimeout(() => this.done(key), cooldownMs),
       );
       return;
     }
@@ -131,22 +131,22 @@ export class WorkQueue {
     this.delayed.clear();
     for (const timer of this.cooldowns.values()) timer.cancel();
     this.cooldowns.clear();
-    this.metrics?.dropped(this.addedAt_ms.size);
-    this.addedAt_ms.clear();
+    this.metrics?.dropped(this.addedAtMs.size);
+    this.addedAtMs.clear();
     for (const waiter of this.waiters.splice(0)) waiter(undefined);
   }
 
   /** @returns false if the key is already due earlier */
-  private delay(key: string, delay_ms: number, then: () => void): boolean {
-    const at_ms = this.clock.monotonic() + delay_ms;
+  private delay(key: string, delayMs: number, then: () => void): boolean {
+    const atMs = this.clock.monotonic() + delayMs;
     const before = this.delayed.get(key);
-    if (before && before.at_ms <= at_ms) return false;
+    if (before && before.atMs <= atMs) return false;
     before?.timer.cancel();
     const timer = this.clock.setTimeout(() => {
       this.delayed.delete(key);
       then();
-    }, delay_ms);
-    this.delayed.set(key, { timer, at_ms });
+    }, delayMs);
+    this.delayed.set(key, { timer, atMs });
     return true;
   }
 
@@ -169,16 +169,16 @@ export class WorkQueue {
   }
 
   private recordAdded(key: string): void {
-    if (!this.metrics || this.addedAt_ms.has(key)) return;
-    this.addedAt_ms.set(key, this.clock.monotonic());
+    if (!this.metrics || this.addedAtMs.has(key)) return;
+    this.addedAtMs.set(key, this.clock.monotonic());
     this.metrics.added();
   }
 
   private recordTaken(key: string): void {
-    const added_ms = this.addedAt_ms.get(key);
-    if (added_ms === undefined) return;
-    this.addedAt_ms.delete(key);
-    this.metrics?.taken((this.clock.monotonic() - added_ms) / 1000);
+    const addedMs = this.addedAtMs.get(key);
+    if (addedMs === undefined) return;
+    this.addedAtMs.delete(key);
+    this.metrics?.taken((this.clock.monotonic() - addedMs) / 1000);
   }
 
   private nextBurst(): void {

@@ -51,8 +51,8 @@ export interface Backend {
 
   createContainer(sandboxId: string, config: ContainerConfig, sandbox: PodSandboxConfig): Promise<string>;
   startContainer(id: string): Promise<void>;
-  /** Sends the stop signal (SIGTERM by default), and SIGKILL after `timeout_s` seconds. Succeeds if the container has already exited. */
-  stopContainer(id: string, timeout_s: number): Promise<void>;
+  /** Sends the stop signal (SIGTERM by default), and SIGKILL after `timeoutSeconds` seconds. Succeeds if the container has already exited. */
+  stopContainer(id: string, timeoutSeconds: number): Promise<void>;
   /** Kills the container first if it is running. Idempotent. */
   removeContainer(id: string): Promise<void>;
   listContainers(filter: ContainerFilter | undefined): Promise<Container[]>;
@@ -68,8 +68,8 @@ export interface Backend {
   containerStats(id: string): Promise<ContainerStats>;
   listContainerStats(filter: ContainerStatsFilter | undefined): Promise<ContainerStats[]>;
 
-  /** Kills the command after `timeout_s` seconds; 0 means no limit. @throws CriError DEADLINE_EXCEEDED if it was killed */
-  execSync(id: string, command: string[], timeout_s: number): Promise<ExecSyncResponse>;
+  /** Kills the command after `timeoutSeconds` seconds; 0 means no limit. @throws CriError DEADLINE_EXCEEDED if it was killed */
+  execSync(id: string, command: string[], timeoutSeconds: number): Promise<ExecSyncResponse>;
   exec(id: string, options: StreamOptions & { command: string[] }): Promise<Session>;
   attach(id: string, options: StreamOptions): Promise<Session>;
   /** Connects to 127.0.0.1:`port` inside of the sandbox's network namespace. */

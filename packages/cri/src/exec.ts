@@ -11,8 +11,8 @@ export interface RunOptions {
   input?: string;
   cwd?: string;
   env?: Record<string, string>;
-  output_bytes_max?: number;
-  timeout_ms?: number;
+  maxOutputBytes?: number;
+  timeoutMs?: number;
 }
 
 export const SIGNAL_NUMBERS: Record<string, number> = {

@@ -47,7 +47,7 @@ export const isNodeRootfs = (layerDirs: readonly string[]): boolean => layerDirs
 
 export interface StoredImage extends ProcessImage {
   id: string; // "sha256:…", the hash of the entry
-  size_bytes: number;
+  sizeBytes: number;
 }
 
 /** Normalizes a reference as Docker does: a missing tag means "latest", and the docker.io prefixes are dropped. */
@@ -83,16 +83,16 @@ export async function addImage(dir: string, image: Partial<ProcessImage> & { nam
   if (!(await isDirectory(entry.rootfs))) throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
   const imageDir = imageDirOf(dir, entry.name);
   await mkdir(imageDir, { recursive: true });
-  const size_bytes = entry.rootfs === "/" ? 0 : await directorySize(entry.rootfs);
+  const sizeBytes = entry.rootfs === "/" ? 0 : await directorySize(entry.rootfs);
   const before = readEntry(imageDir);
   // Images are re-registered on every cluster start. Skip the write if unchanged, so that a full disk doesn't prevent startup.
-  if (before?.id === idOf(entry) && before.size_bytes === size_bytes) return before;
+  if (before?.id === idOf(entry) && before.sizeBytes === sizeBytes) return before;
   const temporary = join(imageDir, `image.json.${process.pid}`);
-  await writeFile(temporary, `${JSON.stringify({ ...entry, size_bytes }, null, 2)}\n`);
+  await writeFile(temporary, `${JSON.stringify({ ...entry, sizeBytes }, null, 2)}\n`);
   await rename(temporary, join(imageDir, "image.json"));
   const unpacked = (await readdir(imageDir)).filter((name) => name.startsWith(UNPACKED)).map((name) => join(imageDir, name));
   for (const old of unpacked) if (old !== entry.rootfs) await rm(old, { recursive: true, force: true });
-  return { ...entry, size_bytes, id: idOf(entry) };
+  return { ...entry, sizeBytes, id: idOf(entry) };
 }
 
 /**
@@ -138,8 +138,8 @@ export async function createUnpackDir(dir: string, name: string): Promise<string
 
 function readEntry(imageDir: string): StoredImage | undefined {
   try {
-    const { size_bytes = 0, ...entry } = JSON.parse(readFileSync(join(imageDir, "image.json"), "utf8"));
-    return { ...entry, size_bytes, id: idOf(entry) };
+    const { sizeBytes = 0, ...entry } = JSON.parse(readFileSync(join(imageDir, "image.json"), "utf8"));
+    return { ...entry, sizeBytes, id: idOf(entry) };
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
     return undefined; // the entry is being written, was removed, or isn't an image
@@ -157,14 +157,14 @@ async function isDirectory(path: string): Promise<boolean> {
   );
 }
 
-const SIZE_ENTRIES_MAX = 20_000;
+const MAX_SIZE_ENTRIES = 20_000;
 
 /** Returns the total size in bytes of the regular files under `path`. Stops after about 20,000 entries to bound the cost. */
 async function directorySize(path: string): Promise<number> {
   const queue = [path];
   let total = 0;
   let seen = 0;
-  for (let imageDir = queue.pop(); imageDir !== undefined && seen < SIZE_ENTRIES_MAX; imageDir = queue.pop()) {
+  for (let imageDir = queue.pop(); imageDir !== undefined && seen < MAX_SIZE_ENTRIES; imageDir = queue.pop()) {
     // The size is an estimate, so what can't be read is left out.
     for (const entry of await readdir(imageDir, { withFileTypes: true }).catch(() => [])) {
       seen++;

@@ -4,7 +4,7 @@ import { readStat } from "@flotilla/process/proc.ts";
 import { run } from "./exec.ts";
 import { tool } from "./tools.ts";
 
-const RESIZE_ATTEMPTS_MAX = 50;
+const MAX_RESIZE_ATTEMPTS = 50;
 const RESIZE_WAIT_MS = 20;
 
 /**
@@ -20,7 +20,7 @@ export const inTerminal = (argv: readonly string[]): NonEmpty<string> => [
 
 /** Sets the window size of the terminal that script(1) has created. */
 export async function resizeTerminal(clock: Clock, scriptPid: number, columns: number, rows: number): Promise<void> {
-  for (let tries = 0; tries < RESIZE_ATTEMPTS_MAX; tries++) {
+  for (let tries = 0; tries < MAX_RESIZE_ATTEMPTS; tries++) {
     const terminal = terminalOf(scriptPid);
     if (terminal) {
       // The command may have just exited, and a wrong size only affects the layout.

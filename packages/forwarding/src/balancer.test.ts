@@ -4,10 +4,10 @@ import { FakeClock } from "@flotilla/testing";
 import { Balancer } from "./balancer.ts";
 import type { Gate, SourceAddresses } from "./types.ts";
 
-function balancer(backends: string[], affinity_ms?: number, retry = false) {
+function balancer(backends: string[], affinityMs?: number, retry = false) {
   const clock = new FakeClock();
   const b = new Balancer(clock, "TCP", { retry });
-  b.update({ backends, affinity_ms });
+  b.update({ backends, affinityMs });
   return { b, clock, first: (ip = "1.1.1.1") => b.candidates(ip)[0] };
 }
 
@@ -28,7 +28,7 @@ test("a connection gets one endpoint, and a failed endpoint keeps its share", ()
   const { b } = balancer(["a", "b"]);
   b.failed("a");
   assert.deepEqual([b.candidates("x"), b.candidates("x"), b.candidates("x")], [["a"], ["b"], ["a"]]);
-  assert.equal(b.dialTimeouts_ms.length, 1);
+  assert.equal(b.dialTimeoutsMs.length, 1);
 });
 
 test("with retries, a failed endpoint is tried last until it succeeds or five seconds pass", () => {
@@ -48,7 +48,7 @@ test("with session affinity, a client keeps its endpoint until that is removed o
   const after = [first(), first(), first()];
   assert.deepEqual(after.toSorted(), ["a", "b", "c"]);
   b.succeeded("1.1.1.1", "b");
-  b.update({ backends: ["a", "c"], affinity_ms: 1_000 });
+  b.update({ backends: ["a", "c"], affinityMs: 1_000 });
   assert.notEqual(first(), "b");
 });
 
@@ -60,13 +60,13 @@ test("a pod doesn't fall back to itself when a policy denies the chosen endpoint
   };
   const sourceAddresses: SourceAddresses = { of: (_client, done) => done(undefined) };
   const b = new Balancer(new FakeClock(), "TCP", { gate, sourceAddresses, retry: true });
-  b.update({ backends: ["10.0.0.1:80", "10.0.0.2:80"], affinity_ms: undefined, preserveSource: ["10.0.0.0/8"] });
+  b.update({ backends: ["10.0.0.1:80", "10.0.0.2:80"], affinityMs: undefined, preserveSource: ["10.0.0.0/8"] });
   assert.deepEqual([b.candidates("10.0.0.1"), b.candidates("10.0.0.1")], [["10.0.0.1:80"], []]);
 });
 
 test("in-cluster clients get a separate set of endpoints", () => {
   const { b, first } = balancer(["a"]);
-  b.update({ backends: [], internal: { clients: ["10.244.0.0/16"], backends: ["b", "c"] }, affinity_ms: 60_000 });
+  b.update({ backends: [], internal: { clients: ["10.244.0.0/16"], backends: ["b", "c"] }, affinityMs: 60_000 });
   assert.deepEqual([first("10.244.1.5"), first("172.30.0.254")], ["b", undefined]);
   b.succeeded("10.244.1.5", "c");
   assert.deepEqual([first("10.244.1.5"), b.has("c"), b.needsClient], ["c", true, true]);

@@ -21,7 +21,7 @@ export interface BalancerOptions {
 
 interface Affinity {
   backend: string;
-  used_ms: number;
+  usedMs: number;
 }
 
 /**
@@ -34,7 +34,7 @@ export class Balancer {
   private all: readonly string[] = [];
   private serving: readonly string[] | undefined;
   private internal: { clients: BlockList; backends: readonly string[] } | undefined;
-  private affinity_ms: number | undefined;
+  private affinityMs: number | undefined;
   private allowed: BlockList | undefined;
   private preserveSource: BlockList | undefined;
   private cursor = 0;
@@ -57,29 +57,29 @@ export class Balancer {
   }
 
   /** The timeout of each attempt that a TCP connection gets. */
-  get dialTimeouts_ms(): readonly number[] {
+  get dialTimeoutsMs(): readonly number[] {
     return this.retry ? RETRY_TIMEOUTS_MS : SINGLE_TIMEOUT_MS;
   }
 
-  update(rule: Pick<Rule, "backends" | "serving" | "internal" | "affinity_ms" | "sources" | "preserveSource">): void {
-    const { backends, internal, affinity_ms, sources, preserveSource } = rule;
+  update(rule: Pick<Rule, "backends" | "serving" | "internal" | "affinityMs" | "sources" | "preserveSource">): void {
+    const { backends, internal, affinityMs, sources, preserveSource } = rule;
     this.backends = backends;
     this.all = allBackends(rule);
     this.serving = rule.serving;
     this.internal = internal && { clients: rangesOf(internal.clients), backends: internal.backends };
-    this.affinity_ms = affinity_ms;
+    this.affinityMs = affinityMs;
     this.allowed = sources && rangesOf(sources);
     this.preserveSource = this.addresses && preserveSource && rangesOf(preserveSource);
     for (const backend of this.suspects?.keys() ?? []) if (!this.has(backend)) this.suspects?.delete(backend);
     for (const backend of this.served?.keys() ?? []) if (!this.has(backend)) this.served?.delete(backend);
-    if (affinity_ms === undefined) this.sticky = undefined;
+    if (affinityMs === undefined) this.sticky = undefined;
     for (const [client, { backend }] of this.sticky ?? []) if (!this.has(backend)) this.sticky?.delete(client);
   }
 
   /** Whether the choice depends on the client's address. */
   get needsClient(): boolean {
     return (
-      this.affinity_ms !== undefined || (this.allowed ?? this.preserveSource ?? this.internal) !== undefined || this.gate?.active === true
+      this.affinityMs !== undefined || (this.allowed ?? this.preserveSource ?? this.internal) !== undefined || this.gate?.active === true
     );
   }
 
@@ -141,10 +141,10 @@ export class Balancer {
     this.served ??= new Map();
     this.served.set(backend, (this.served.get(backend) ?? 0) + 1);
     this.suspects?.delete(backend);
-    if (this.affinity_ms === undefined) return;
+    if (this.affinityMs === undefined) return;
     this.sticky ??= new Map();
     this.sticky.delete(clientIp);
-    this.sticky.set(clientIp, { backend, used_ms: this.clock.monotonic() });
+    this.sticky.set(clientIp, { backend, usedMs: this.clock.monotonic() });
     if (this.sticky.size > AFFINITY_LIMIT) deleteOldest(this.sticky);
   }
 
@@ -156,15 +156,15 @@ export class Balancer {
 
   private stickyBackend(clientIp: string): string | undefined {
     const entry = this.sticky?.get(clientIp);
-    if (!entry || this.affinity_ms === undefined) return undefined;
-    if (this.clock.monotonic() - entry.used_ms < this.affinity_ms) return entry.backend;
+    if (!entry || this.affinityMs === undefined) return undefined;
+    if (this.clock.monotonic() - entry.usedMs < this.affinityMs) return entry.backend;
     this.sticky?.delete(clientIp);
     return undefined;
   }
 }
 
-function suspectsLast(order: readonly string[], suspects: Map<string, number>, now_ms: number): string[] {
-  for (const [backend, until_ms] of suspects) if (until_ms <= now_ms) suspects.delete(backend);
+function suspectsLast(order: readonly string[], suspects: Map<string, number>, nowMs: number): string[] {
+  for (const [backend, untilMs] of suspects) if (untilMs <= nowMs) suspects.delete(backend);
   return [...order.filter((b) => !suspects.has(b)), ...order.filter((b) => suspects.has(b))];
 }
 

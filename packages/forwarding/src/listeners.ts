@@ -15,7 +15,7 @@ interface Entry {
   state: State;
 }
 
-const RETRY = { initial_ms: 200, max_ms: 5_000 };
+const RETRY = { initialMs: 200, maxMs: 5_000 };
 
 /**
  * Owns the listening sockets and reconciles them with the rules. Invariants:
@@ -90,11 +90,11 @@ export class Listeners {
       },
       (error: NodeJS.ErrnoException) => {
         if (entry.state !== opening) return;
-        const delay_ms = this.backoff.next(key);
+        const delayMs = this.backoff.next(key);
         if (this.backoff.failures(key) <= 1) {
           this.log.warn("could not listen, will retry", { rule: key, service: entry.rule.service, code: error.code });
         }
-        const timer = this.clock.setTimeout(() => this.open(key, entry), delay_ms);
+        const timer = this.clock.setTimeout(() => this.open(key, entry), delayMs);
         entry.state = { at: "waiting", timer };
       },
     );

@@ -17,18 +17,18 @@ export function connectBackend(
   const candidates = balancer.candidates(clientIp);
   const attempt = (index: number): void => {
     const target = candidates.length > 0 ? candidates[index % candidates.length] : undefined;
-    const timeout_ms = balancer.dialTimeouts_ms[index];
-    if (target === undefined || timeout_ms === undefined || client.destroyed) {
+    const timeoutMs = balancer.dialTimeoutsMs[index];
+    if (target === undefined || timeoutMs === undefined || client.destroyed) {
       done(undefined, "");
       return;
     }
-    balancer.source(clientIp, target, (localAddress) => dial(index, target, localAddress, timeout_ms));
+    balancer.source(clientIp, target, (localAddress) => dial(index, target, localAddress, timeoutMs));
   };
-  const dial = (index: number, target: string, localAddress: string | undefined, timeout_ms: number): void => {
+  const dial = (index: number, target: string, localAddress: string | undefined, timeoutMs: number): void => {
     const { host, port } = splitHostPort(target);
     const from = localAddress ? { localAddress } : {};
     const socket = net.connect({ host, port, ...from, allowHalfOpen: true, noDelay: true, keepAlive: true });
-    const timer = clock.setTimeout(() => failed(), timeout_ms);
+    const timer = clock.setTimeout(() => failed(), timeoutMs);
     const failed = () => {
       timer.cancel();
       socket.destroy();

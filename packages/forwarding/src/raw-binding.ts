@@ -12,7 +12,7 @@ export interface Handle {
   connect(request: object, address: string, port: number): number;
   connect6(request: object, address: string, port: number): number;
   setNoDelay(on: boolean): number;
-  setKeepAlive(on: boolean, delay_seconds: number): number;
+  setKeepAlive(on: boolean, delaySeconds: number): number;
   getpeername(out: { address?: string; port?: number }): number;
   readStart(): number;
   readStop(): number;

@@ -41,8 +41,8 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
   // first read.
   const attempt = (index: number): void => {
     const target = candidates.length > 0 ? candidates[index % candidates.length] : undefined;
-    const timeout_ms = balancer.dialTimeouts_ms[index];
-    if (target === undefined || timeout_ms === undefined) {
+    const timeoutMs = balancer.dialTimeoutsMs[index];
+    if (target === undefined || timeoutMs === undefined) {
       counts.refused++;
       client.reset();
       return;
@@ -62,7 +62,7 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
       );
     };
     balancer.source(clientIp, target, (address) =>
-      dial(raw, target, address ? { address, port: clientPort } : undefined, clock, timeout_ms, connected),
+      dial(raw, target, address ? { address, port: clientPort } : undefined, clock, timeoutMs, connected),
     );
   };
   attempt(0);
@@ -82,7 +82,7 @@ function dial(
   target: string,
   from: Required<Peer> | undefined,
   clock: Clock,
-  timeout_ms: number,
+  timeoutMs: number,
   done: (backend: Handle | undefined) => void,
 ): void {
   let finished = false;
@@ -94,7 +94,7 @@ function dial(
     if (!ok) socket?.close();
     done(ok ? socket : undefined);
   };
-  const timer = clock.setTimeout(() => finish(false), timeout_ms);
+  const timer = clock.setTimeout(() => finish(false), timeoutMs);
   const connect = (port: number) => startConnect(raw, target, from && { ...from, port }, (status) => finish(status === 0));
   // The client's source port is preserved too, unless it is already in use for a connection to the same endpoint.
   const socket = connect(from?.port ?? 0) ?? (from && connect(0));

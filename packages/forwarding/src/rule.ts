@@ -13,7 +13,7 @@ export interface Rule {
   /** Overrides the backends for in-cluster clients. */
   internal?: InternalTraffic;
   /** Session affinity timeout. Only set for `sessionAffinity: ClientIP`. */
-  affinity_ms?: number;
+  affinityMs?: number;
   /** Allowed source CIDRs. Undefined allows all clients. */
   sources?: readonly string[];
   /** CIDRs of the clients whose source IP is preserved. For other clients, endpoints see the node's address. */

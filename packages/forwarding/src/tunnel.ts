@@ -1,6 +1,6 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 
-const RESPONSE_BYTES_MAX = 1024;
+const MAX_RESPONSE_BYTES = 1024;
 
 /** Opens a tunnel through the relay to an address in the cluster network. @throws Error with the relay's reason */
 export function connectInside(forwardSocket: string, target: string): Promise<Socket> {
@@ -16,7 +16,7 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
       for (let chunk = socket.read() as Buffer | null; chunk; chunk = socket.read() as Buffer | null) {
         received = Buffer.concat([received, chunk]);
         const at = received.indexOf(10);
-        if (at < 0 && received.length < RESPONSE_BYTES_MAX) continue;
+        if (at < 0 && received.length < MAX_RESPONSE_BYTES) continue;
         const response = received.subarray(0, at).toString("utf8");
         if (response !== "OK") return fail(new Error(response.replace(/^ERROR /, "")));
         socket.off("readable", read);

@@ -15,12 +15,12 @@ const HEADER_BYTES = 2;
 /** A flow is closed after this time without datagrams, as conntrack does for UDP streams. */
 const FLOW_IDLE_MS = 120_000;
 /** At this number of flows, the least recently used one is closed. */
-const FLOWS_MAX = 512;
+const MAX_FLOWS = 512;
 /** Datagrams are dropped while this much is waiting for a tunnel, as with a full socket buffer. */
-const BUFFERED_BYTES_MAX = 128 * 1024;
+const MAX_BUFFERED_BYTES = 128 * 1024;
 
 function writeDatagram(stream: Duplex, datagram: Buffer): void {
-  if (!stream.writable || stream.writableLength > BUFFERED_BYTES_MAX) return;
+  if (!stream.writable || stream.writableLength > MAX_BUFFERED_BYTES) return;
   const header = Buffer.alloc(HEADER_BYTES);
   header.writeUInt16BE(datagram.length);
   stream.write(Buffer.concat([header, datagram]));
@@ -85,7 +85,7 @@ export function forwardDatagrams(clock: Clock, forwardSocket: string, listenAddr
   };
   const open = (key: string, client: RemoteInfo): Flow => {
     const [oldest] = flows;
-    if (oldest && flows.size >= FLOWS_MAX) close(...oldest);
+    if (oldest && flows.size >= MAX_FLOWS) close(...oldest);
     const flow: Flow = { outgoing: new PassThrough() };
     const fail = () => close(key, flow); // the client's next datagram opens another tunnel
     connectInside(forwardSocket, UDP_SCHEME + target).then((tunnel) => {

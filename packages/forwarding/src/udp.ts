@@ -30,7 +30,7 @@ interface Flow {
   waiting: Buffer[] | undefined;
   connection: TrackedConnection;
   /** Time of the last datagram in either direction. */
-  used_ms: number;
+  usedMs: number;
   /** Number of datagrams in both directions. */
   count: number;
   closed: boolean;
@@ -96,7 +96,7 @@ class UdpFlows {
   }
 
   private used(flow: Flow): void {
-    flow.used_ms = this.clock.monotonic();
+    flow.usedMs = this.clock.monotonic();
     flow.count++;
   }
 
@@ -117,7 +117,7 @@ class UdpFlows {
     const { host } = splitHostPort(backend);
     const socket = dgram.createSocket({ type: net.isIPv6(host) ? "udp6" : "udp4", lookup: literal });
     const connection = this.balancer.opened(() => from.address, backend);
-    const flow: Flow = { backend, socket, waiting: [], connection, used_ms: 0, count: 0, closed: false };
+    const flow: Flow = { backend, socket, waiting: [], connection, usedMs: 0, count: 0, closed: false };
     flow.connection.abort = () => this.drop(key, flow);
     socket.on("message", (reply) => {
       if (this.closed) return;
@@ -137,10 +137,10 @@ class UdpFlows {
   }
 
   private sweep(): void {
-    const now_ms = this.clock.monotonic();
+    const nowMs = this.clock.monotonic();
     for (const [key, flow] of this.flows) {
-      const limit_ms = flow.count < STREAM_DATAGRAMS ? FLOW_IDLE_MS : STREAM_IDLE_MS;
-      if (now_ms - flow.used_ms >= limit_ms) this.drop(key, flow);
+      const limitMs = flow.count < STREAM_DATAGRAMS ? FLOW_IDLE_MS : STREAM_IDLE_MS;
+      if (nowMs - flow.usedMs >= limitMs) this.drop(key, flow);
     }
   }
 

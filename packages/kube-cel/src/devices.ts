@@ -25,14 +25,14 @@ export type Device = NonNullable<NonNullable<ResourceSlice["spec"]>["devices"]>[
 const DOMAIN = atMost(STRING, 63);
 const NAME = atMost(STRING, 32);
 const ATTRIBUTE = atMost(DYN, 64);
-const ENTRIES_MAX = 32;
+const MAX_ENTRIES = 32;
 
-const byDomainOf = (names: CelType): CelType => atMost(mapOf(DOMAIN, names), ENTRIES_MAX);
+const byDomainOf = (names: CelType): CelType => atMost(mapOf(DOMAIN, names), MAX_ENTRIES);
 
 const DEVICE = objectType("kubernetes.DRADevice", {
   driver: DOMAIN,
-  attributes: byDomainOf({ kind: "map", key: NAME, value: ATTRIBUTE, size_max: ENTRIES_MAX, sizedFields: true }),
-  capacity: byDomainOf(atMost(mapOf(NAME, opaque("kubernetes.Quantity")), ENTRIES_MAX)),
+  attributes: byDomainOf({ kind: "map", key: NAME, value: ATTRIBUTE, maxSize: MAX_ENTRIES, sizedFields: true }),
+  capacity: byDomainOf(atMost(mapOf(NAME, opaque("kubernetes.Quantity")), MAX_ENTRIES)),
   allowMultipleAllocations: BOOL,
 });
 

@@ -16,7 +16,7 @@ import {
   TIMESTAMP,
 } from "@flotilla/cel";
 import { escapedName, memberByName } from "./names.ts";
-import { entriesMax, itemsMax, TEXT_SIZE_MAX, textSizeMax } from "./sizes.ts";
+import { entriesMax, itemsMax, MAX_TEXT_SIZE, textSizeMax } from "./sizes.ts";
 
 const STRING_FORMATS: Record<string, Parameters<typeof atMost>[0]> = {
   byte: BYTES,
@@ -66,7 +66,7 @@ function baseType(schema: Structural, resource: boolean): CelType | undefined {
 }
 
 /** The type of strings without a limit of their own. */
-const TEXT = atMost(STRING, TEXT_SIZE_MAX);
+const TEXT = atMost(STRING, MAX_TEXT_SIZE);
 const METADATA: CelType = {
   kind: "object",
   name: "metadata",

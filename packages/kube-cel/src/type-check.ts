@@ -25,7 +25,7 @@ export interface ExpressionWarning {
 }
 
 /** At most this many kinds are checked for each rule. */
-const KINDS_MAX = 10;
+const MAX_KINDS = 10;
 
 type Spec = NonNullable<ValidatingAdmissionPolicy["spec"]>;
 
@@ -70,7 +70,7 @@ function kindsOf(spec: Spec, kinds: Kinds): KnownKind[] {
       .flatMap((group) =>
         [...apiVersions].sort().flatMap((version) => plain.flatMap((resource) => kinds.byResource(group, version, resource))),
       );
-    for (const kind of all.slice(0, KINDS_MAX)) found.set(nameOf(kind), kind);
+    for (const kind of all.slice(0, MAX_KINDS)) found.set(nameOf(kind), kind);
   }
   return [...found].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, kind]) => kind);
 }

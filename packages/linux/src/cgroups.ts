@@ -27,7 +27,7 @@ export interface Cgroups {
    */
   create(id: string, resources: CgroupResources | undefined, pod?: readonly string[]): string[];
   update(dirs: string[], resources: CgroupResources): void;
-  usage(dirs: string[]): { cpu_ns: number; memory_bytes: number } | undefined;
+  usage(dirs: string[]): { cpuNs: number; memoryBytes: number } | undefined;
   /** Makes the OOM killer kill all processes of a container at once, as upstream's kubelet does. cgroup v1 can't do that. */
   killAsGroup(dirs: string[]): void;
   /** Whether the OOM killer has killed a process in these cgroups. */
@@ -191,26 +191,26 @@ function apply(v2: boolean, dirs: string[], resources: CgroupResources): void {
 }
 
 /** Returns the CPU time and memory of any cgroup below the root, such as Docker's, or undefined if it can't be read. */
-export function readUsage(path: string, root = findRoot()): { cpu_ns: number; memory_bytes: number } | undefined {
+export function readUsage(path: string, root = findRoot()): { cpuNs: number; memoryBytes: number } | undefined {
   const v2 = existsSync(join(root, "cgroup.controllers"));
   return usage(v2, v2 ? [join(root, path)] : V1_CONTROLLERS.map((c) => join(root, c, path)));
 }
 
-function usage(v2: boolean, dirs: string[]): { cpu_ns: number; memory_bytes: number } | undefined {
+function usage(v2: boolean, dirs: string[]): { cpuNs: number; memoryBytes: number } | undefined {
   const find = (file: string) => dirs.map((dir) => read(join(dir, file))).find((text) => text !== "") ?? "";
   if (v2) {
     const usec = /^usage_usec (\d+)/m.exec(find("cpu.stat"));
     if (!usec) return undefined;
     return {
-      cpu_ns: Number(usec[1]) * 1000,
-      memory_bytes: workingSet(find("memory.current"), /^inactive_file (\d+)/m.exec(find("memory.stat"))),
+      cpuNs: Number(usec[1]) * 1000,
+      memoryBytes: workingSet(find("memory.current"), /^inactive_file (\d+)/m.exec(find("memory.stat"))),
     };
   }
   const cpu = find("cpuacct.usage");
   if (cpu === "") return undefined;
   return {
-    cpu_ns: Number(cpu),
-    memory_bytes: workingSet(find("memory.usage_in_bytes"), /^total_inactive_file (\d+)/m.exec(find("memory.stat"))),
+    cpuNs: Number(cpu),
+    memoryBytes: workingSet(find("memory.usage_in_bytes"), /^total_inactive_file (\d+)/m.exec(find("memory.stat"))),
   };
 }
 

@@ -10,22 +10,21 @@ export type Exec = (command: string, args: string[]) => Promise<string>;
 export const VOLUME_IMAGE = "disk.img";
 
 /** A smaller file system has no room for a journal. */
-const IMAGE_BYTES_MIN = 4 * 2 ** 20;
+const MIN_IMAGE_BYTES = 4 * 2 ** 20;
 const BLOCK_BYTES = 4096;
 
-const imageSize_bytes = (requested_bytes: number): number =>
-  Math.ceil(Math.max(IMAGE_BYTES_MIN, requested_bytes) / BLOCK_BYTES) * BLOCK_BYTES;
+const imageSizeBytes = (requestedBytes: number): number => Math.ceil(Math.max(MIN_IMAGE_BYTES, requestedBytes) / BLOCK_BYTES) * BLOCK_BYTES;
 
 /**
  * Creates an image atomically and durably. It only occupies the space that is written to it.
  * @param format creates the file system in a file, for example with `mkfs`
  */
-export async function createImage(image: string, size_bytes: number, format: (file: string) => Promise<unknown>): Promise<void> {
+export async function createImage(image: string, sizeBytes: number, format: (file: string) => Promise<unknown>): Promise<void> {
   const partial = `${image}.partial`;
   mkdirSync(dirname(image), { recursive: true });
   try {
     writeFileSync(partial, "", { mode: 0o600 });
-    truncateSync(partial, imageSize_bytes(size_bytes));
+    truncateSync(partial, imageSizeBytes(sizeBytes));
     await format(partial);
     syncFile(partial);
     renameSync(partial, image);
@@ -56,8 +55,8 @@ export async function loopDeviceOf(exec: Exec, image: string): Promise<string | 
 }
 
 /** Grows an image and its file system. Idempotent. If the image is mounted, the kernel requires CAP_SYS_RESOURCE. */
-export async function growImage(exec: Exec, image: string, size_bytes: number): Promise<void> {
-  if (statSync(image).size < imageSize_bytes(size_bytes)) truncateSync(image, imageSize_bytes(size_bytes));
+export async function growImage(exec: Exec, image: string, sizeBytes: number): Promise<void> {
+  if (statSync(image).size < imageSizeBytes(sizeBytes)) truncateSync(image, imageSizeBytes(sizeBytes));
   const device = await loopDeviceOf(exec, image);
   if (device) {
     await exec("losetup", ["--set-capacity", device]);

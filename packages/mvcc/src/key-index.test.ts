@@ -11,11 +11,11 @@ const versionOf = (key: string, mod: number) =>
 const keyOf = (n: number) => String(n).padStart(5, "0");
 const modsOf = (versions: Iterable<Version>) => Array.from(versions, ({ key, mod }) => [key, mod]);
 
-function inRange(index: KeyIndex, from: string, end: string | undefined, count_max: number): unknown[] {
+function inRange(index: KeyIndex, from: string, end: string | undefined, maxCount: number): unknown[] {
   const found: Version[] = [];
   index.forRange(from, end, (head) => {
     found.push(head);
-    return found.length === count_max;
+    return found.length === maxCount;
   });
   return modsOf(found);
 }
@@ -27,9 +27,9 @@ function compare(index: KeyIndex, model: ReadonlyMap<string, number>, random: Ra
   assert.deepEqual(modsOf(index.after(undefined)), all);
   const from = keyOf(randomInt(random, keys));
   const end = keyOf(randomInt(random, keys));
-  const count_max = 1 + randomInt(random, 100);
-  const expected = all.filter(([key]) => key >= from && key < end).slice(0, count_max);
-  assert.deepEqual(inRange(index, from, end, count_max), expected);
+  const maxCount = 1 + randomInt(random, 100);
+  const expected = all.filter(([key]) => key >= from && key < end).slice(0, maxCount);
+  assert.deepEqual(inRange(index, from, end, maxCount), expected);
   assert.deepEqual(
     inRange(index, from, undefined, Number.POSITIVE_INFINITY),
     all.filter(([key]) => key >= from),

@@ -1,9 +1,9 @@
 import type { Bytes } from "./types.ts";
 import type { Version } from "./version.ts";
 
-const LEAF_KEYS_MAX = 64;
+const MAX_LEAF_KEYS = 64;
 /** A leaf with fewer keys is merged with the next one if both together fill at most half a leaf. */
-const LEAF_KEYS_MIN = 16;
+const MIN_LEAF_KEYS = 16;
 
 /** `heads` has the newest version of each of the `keys`. */
 interface Leaf {
@@ -56,7 +56,7 @@ export class KeyIndex {
     this.size--;
     this.sought = undefined;
     this.atEnd = false;
-    if (keys.length < LEAF_KEYS_MIN) this.shrink(this.leaf);
+    if (keys.length < MIN_LEAF_KEYS) this.shrink(this.leaf);
   }
 
   /** Calls `visit` for every key from `from` on that is less than `end`, until it returns true. Without an end there is no limit. */
@@ -126,7 +126,7 @@ export class KeyIndex {
 
   /** Inserts a key at the position that `find` has set. */
   private insert(key: Bytes, head: Version): void {
-    if (this.currentLeaf.keys.length === LEAF_KEYS_MAX) this.split();
+    if (this.currentLeaf.keys.length === MAX_LEAF_KEYS) this.split();
     const { keys, heads } = this.currentLeaf;
     if (this.slot === keys.length) {
       keys.push(key);
@@ -143,7 +143,7 @@ export class KeyIndex {
   private split(): void {
     const { keys, heads } = this.currentLeaf;
     // If keys come in their order, the full leaf stays full, and the next one begins with the new key.
-    const from = this.slot === LEAF_KEYS_MAX ? LEAF_KEYS_MAX : LEAF_KEYS_MAX / 2;
+    const from = this.slot === MAX_LEAF_KEYS ? MAX_LEAF_KEYS : MAX_LEAF_KEYS / 2;
     this.leaves.splice(this.leaf + 1, 0, { keys: keys.splice(from), heads: heads.splice(from) });
     if (this.slot < from) return;
     this.leaf++;
@@ -156,7 +156,7 @@ export class KeyIndex {
     const { keys, heads } = this.leafAt(at);
     const next = leaves[at + 1];
     if (keys.length === 0 && leaves.length > 1) leaves.splice(at, 1);
-    else if (next && keys.length + next.keys.length <= LEAF_KEYS_MAX / 2) {
+    else if (next && keys.length + next.keys.length <= MAX_LEAF_KEYS / 2) {
       keys.push(...next.keys);
       heads.push(...next.heads);
       leaves.splice(at + 1, 1);

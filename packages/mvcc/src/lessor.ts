@@ -4,16 +4,16 @@ import type { Bytes } from "./types.ts";
 
 export interface Lease {
   readonly id: string;
-  readonly ttl_s: number;
+  readonly ttlSeconds: number;
   readonly keys: Set<Bytes>;
   /** When the lease expires on the leader, in the caller's monotonic milliseconds. It is Infinity on other members. */
-  expires_ms: number;
+  expiresMs: number;
   /** Whether the leader has proposed to revoke the lease because it had expired. */
   revoking: boolean;
 }
 
 /** The maximum TTL in seconds, as in etcd (about 285 years). */
-export const LEASE_TTL_S_MAX = 9_000_000_000;
+export const MAX_LEASE_TTL_SECONDS = 9_000_000_000;
 
 /**
  * Tracks leases and their attached keys. Grants and revocations are replicated, but only the leader (`primary`) tracks expiry. A new leader
@@ -23,10 +23,10 @@ export class Lessor {
   private readonly leases = new Map<string, Lease>();
   private primary = false;
   /** The minimum TTL that is granted, in seconds. */
-  readonly ttl_s_min: number;
+  readonly minTtlSeconds: number;
 
-  constructor(ttl_s_min = 1) {
-    this.ttl_s_min = ttl_s_min;
+  constructor(minTtlSeconds = 1) {
+    this.minTtlSeconds = minTtlSeconds;
   }
 
   has(id: string): boolean {
@@ -42,12 +42,12 @@ export class Lessor {
   }
 
   /** @throws StoreError if the id is in use or the TTL is too large */
-  grant(id: string, ttl_s: number, now_ms: number): Lease {
+  grant(id: string, ttlSeconds: number, nowMs: number): Lease {
     if (id === "0") throw new StoreError("lease-not-found");
-    if (ttl_s > LEASE_TTL_S_MAX) throw new StoreError("lease-ttl-too-large");
+    if (ttlSeconds > MAX_LEASE_TTL_SECONDS) throw new StoreError("lease-ttl-too-large");
     if (this.leases.has(id)) throw new StoreError("lease-exists");
-    const granted = Math.max(ttl_s, this.ttl_s_min);
-    const lease = { id, ttl_s: granted, keys: new Set<Bytes>(), expires_ms: this.deadline(granted, now_ms), revoking: false };
+    const granted = Math.max(ttlSeconds, this.minTtlSeconds);
+    const lease = { id, ttlSeconds: granted, keys: new Set<Bytes>(), expiresMs: this.deadline(granted, nowMs), revoking: false };
     this.leases.set(id, lease);
     return lease;
   }
@@ -78,52 +78,52 @@ export class Lessor {
    * Refreshes the lease. Returns its TTL in seconds.
    * @throws StoreError if there is no such lease
    */
-  renew(id: string, now_ms: number): number {
+  renew(id: string, nowMs: number): number {
     const lease = this.leases.get(id);
     if (!lease) throw new StoreError("lease-not-found");
-    lease.expires_ms = this.deadline(lease.ttl_s, now_ms);
-    return lease.ttl_s;
+    lease.expiresMs = this.deadline(lease.ttlSeconds, nowMs);
+    return lease.ttlSeconds;
   }
 
   /** Returns the remaining time in whole seconds, at least 0. */
-  remaining_s(lease: Lease, now_ms: number): number {
-    return Math.max(0, Math.floor((lease.expires_ms - now_ms) / 1000));
+  remainingSeconds(lease: Lease, nowMs: number): number {
+    return Math.max(0, Math.floor((lease.expiresMs - nowMs) / 1000));
   }
 
-  /** Called when this member becomes the leader. Refreshes every lease to its full TTL plus `extend_ms`. */
-  promote(now_ms: number, extend_ms: number): void {
+  /** Called when this member becomes the leader. Refreshes every lease to its full TTL plus `extendMs`. */
+  promote(nowMs: number, extendMs: number): void {
     this.primary = true;
-    for (const lease of this.leases.values()) lease.expires_ms = this.deadline(lease.ttl_s, now_ms) + extend_ms;
+    for (const lease of this.leases.values()) lease.expiresMs = this.deadline(lease.ttlSeconds, nowMs) + extendMs;
   }
 
   /** Extends all leases, because their holders could not reach this member for this long. */
-  postpone(by_ms: number): void {
-    for (const lease of this.leases.values()) lease.expires_ms += by_ms;
+  postpone(byMs: number): void {
+    for (const lease of this.leases.values()) lease.expiresMs += byMs;
   }
 
   demote(): void {
     this.primary = false;
-    for (const lease of this.leases.values()) lease.expires_ms = Number.POSITIVE_INFINITY;
+    for (const lease of this.leases.values()) lease.expiresMs = Number.POSITIVE_INFINITY;
   }
 
-  /** Returns at most `count_max` expired leases that aren't being revoked yet. Empty unless this member is the leader. */
-  expired(now_ms: number, count_max: number): Lease[] {
+  /** Returns at most `maxCount` expired leases that aren't being revoked yet. Empty unless this member is the leader. */
+  expired(nowMs: number, maxCount: number): Lease[] {
     const out: Lease[] = [];
     if (!this.primary) return out;
     for (const lease of this.leases.values()) {
-      if (lease.expires_ms > now_ms || lease.revoking) continue;
+      if (lease.expiresMs > nowMs || lease.revoking) continue;
       out.push(lease);
-      if (out.length >= count_max) break;
+      if (out.length >= maxCount) break;
     }
     return out;
   }
 
   /** Adds a lease from a snapshot. */
-  import(id: string, ttl_s: number): void {
-    this.leases.set(id, { id, ttl_s, keys: new Set(), expires_ms: Number.POSITIVE_INFINITY, revoking: false });
+  import(id: string, ttlSeconds: number): void {
+    this.leases.set(id, { id, ttlSeconds, keys: new Set(), expiresMs: Number.POSITIVE_INFINITY, revoking: false });
   }
 
-  private deadline(ttl_s: number, now_ms: number): number {
-    return this.primary ? now_ms + ttl_s * 1000 : Number.POSITIVE_INFINITY;
+  private deadline(ttlSeconds: number, nowMs: number): number {
+    return this.primary ? nowMs + ttlSeconds * 1000 : Number.POSITIVE_INFINITY;
   }
 }

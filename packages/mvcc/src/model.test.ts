@@ -40,10 +40,10 @@ const query = (over: Partial<RangeQuery>): RangeQuery => ({
   sort: undefined,
   countOnly: false,
   keysOnly: false,
-  modRevision_min: 0,
-  modRevision_max: 0,
-  createRevision_min: 0,
-  createRevision_max: 0,
+  minModRevision: 0,
+  maxModRevision: 0,
+  minCreateRevision: 0,
+  maxCreateRevision: 0,
   ...over,
 });
 

@@ -5,7 +5,7 @@ import type { Version } from "./version.ts";
 /** @throws StoreError if the requested revision is compacted or in the future */
 export function range(store: Store, query: RangeQuery): RangeResult {
   store.checkRevision(query.revision);
-  const filtered = query.modRevision_min > 0 || query.modRevision_max > 0 || query.createRevision_min > 0 || query.createRevision_max > 0;
+  const filtered = query.minModRevision > 0 || query.maxModRevision > 0 || query.minCreateRevision > 0 || query.maxCreateRevision > 0;
   // The limit applies after sorting, so all keys are needed unless the order is that of ascending keys.
   const sorted = query.sort && !(query.sort.target === "key" && !query.sort.descending) ? query.sort : undefined;
   const collectAll = filtered || sorted !== undefined;
@@ -25,10 +25,10 @@ export function range(store: Store, query: RangeQuery): RangeResult {
 }
 
 function passes(v: Version, q: RangeQuery): boolean {
-  if (q.modRevision_min > 0 && v.mod < q.modRevision_min) return false;
-  if (q.modRevision_max > 0 && v.mod > q.modRevision_max) return false;
-  if (q.createRevision_min > 0 && v.create < q.createRevision_min) return false;
-  return !(q.createRevision_max > 0 && v.create > q.createRevision_max);
+  if (q.minModRevision > 0 && v.mod < q.minModRevision) return false;
+  if (q.maxModRevision > 0 && v.mod > q.maxModRevision) return false;
+  if (q.minCreateRevision > 0 && v.create < q.minCreateRevision) return false;
+  return !(q.maxCreateRevision > 0 && v.create > q.maxCreateRevision);
 }
 
 function comparator(target: SortTarget, descending: boolean): (a: Version, b: Version) => number {

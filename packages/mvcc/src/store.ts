@@ -145,10 +145,10 @@ export class Store {
     this.compacted = revision;
   }
 
-  /** Removes up to `count_max` versions that are no longer needed after a compaction. Returns true if there is more to do. */
-  sweep(count_max: number): boolean {
+  /** Removes up to `maxCount` versions that are no longer needed after a compaction. Returns true if there is more to do. */
+  sweep(maxCount: number): boolean {
     if (this.holds > 0) return false;
-    for (let n = 0; n < count_max; n++) {
+    for (let n = 0; n < maxCount; n++) {
       const v = this.history.first();
       // Watchers may still start at the compacted revision itself, so its versions are kept.
       if (!v || v.mod >= this.compacted) return this.defragment();
@@ -181,13 +181,13 @@ export class Store {
 
   /**
    * Returns the versions for a snapshot at `revision`, beginning with the first key after `after`. Those of one key go from old
-   * to new. A call returns about `bytes_max` bytes, and an empty list at the end. `hold` must be in effect until then.
+   * to new. A call returns about `maxBytes` bytes, and an empty list at the end. `hold` must be in effect until then.
    */
-  export(after: Bytes | undefined, revision: number, bytes_max: number): Version[] {
+  export(after: Bytes | undefined, revision: number, maxBytes: number): Version[] {
     const out: Version[] = [];
     let bytes = 0;
     for (const head of this.index.after(after)) {
-      if (bytes > bytes_max) break;
+      if (bytes > maxBytes) break;
       const chain: Version[] = [];
       for (let v: Version | undefined = head; v; v = v.prev) if (v.mod <= revision) chain.push(v);
       for (const v of chain.reverse()) {

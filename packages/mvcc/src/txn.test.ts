@@ -73,7 +73,7 @@ test("a rejected transaction changes nothing", () => {
 test("a transaction reads its own writes, and all of them have one revision", () => {
   const s = space();
   const all = { key: "", end: "\0", limit: 0, revision: 0, sort: undefined, countOnly: false, keysOnly: false };
-  const bounds = { modRevision_min: 0, modRevision_max: 0, createRevision_min: 0, createRevision_max: 0 };
+  const bounds = { minModRevision: 0, maxModRevision: 0, minCreateRevision: 0, maxCreateRevision: 0 };
   const result = txn(s, {
     compare: [],
     success: [
@@ -106,7 +106,7 @@ test("a lease keeps its keys until they are deleted or detached", () => {
 
 test("only the leader expires leases, and a new leader refreshes them to their full TTL", () => {
   const lessor = new Lessor(2);
-  assert.equal(lessor.grant("1", 1, 0).ttl_s, 2, "not shorter than the minimum");
+  assert.equal(lessor.grant("1", 1, 0).ttlSeconds, 2, "not shorter than the minimum");
   assert.deepEqual(lessor.expired(1e9, 10), []);
   lessor.promote(1000, 500);
   assert.deepEqual(lessor.expired(3400, 10), []);

@@ -33,10 +33,10 @@ export interface RangeQuery extends KeyRange {
   sort: { target: SortTarget; descending: boolean } | undefined;
   countOnly: boolean;
   keysOnly: boolean;
-  modRevision_min: number;
-  modRevision_max: number;
-  createRevision_min: number;
-  createRevision_max: number;
+  minModRevision: number;
+  maxModRevision: number;
+  minCreateRevision: number;
+  maxCreateRevision: number;
 }
 
 export interface RangeResult {

@@ -12,13 +12,13 @@ const filled = (length: number, byte: number) => new Uint8Array(length).fill(byt
 /** Appends, releases and reads random values, and compares them with a copy. */
 function run(random: Random, withFile: boolean): void {
   const file = withFile ? new MemorySlabFile(() => random.next() < 0.1) : undefined;
-  const values = new Values({ file, resident_bytes_max: 3 << 20 });
+  const values = new Values({ file, maxResidentBytes: 3 << 20 });
   const kept: { slab: ReturnType<Values["append"]>; at: number; bytes: Uint8Array }[] = [];
   for (let i = 0; i < 3000; i++) {
     const size = random.next() < 0.01 ? randomInt(random, 3 << 20) : randomInt(random, 8000);
     const bytes = filled(size, randomInt(random, 256));
     const slab = values.append(size % 2 === 0 ? bytes : Buffer.from(bytes).toString("latin1"));
-    if (size > 0) kept.push({ slab, at: slab.used_bytes - size, bytes });
+    if (size > 0) kept.push({ slab, at: slab.usedBytes - size, bytes });
     if (random.next() < 0.3) file?.flush();
     while (kept.length > 0 && random.next() < 0.4) {
       const [deleted] = kept.splice(randomInt(random, Math.min(kept.length, 300)), 1);
@@ -39,7 +39,7 @@ test("values are read as they were written: from memory, from the file, and whil
 
 test("a store bounds the memory for its values, and frees its file slots when it is discarded", () => {
   const file = new MemorySlabFile(() => false);
-  const space = { store: new Store({ file, resident_bytes_max: 2 << 20 }), lessor: new Lessor() };
+  const space = { store: new Store({ file, maxResidentBytes: 2 << 20 }), lessor: new Lessor() };
   for (let i = 0; i < 4000; i++) {
     put(space, { key: `k${i}`, value: filled(4000, i % 256), lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
     file.flush();
@@ -51,10 +51,10 @@ test("a store bounds the memory for its values, and frees its file slots when it
 });
 
 test("memory stays bounded while no asynchronous write completes, as during a restart", () => {
-  const values = new Values({ file: new MemorySlabFile(() => false), resident_bytes_max: 2 << 20 });
+  const values = new Values({ file: new MemorySlabFile(() => false), maxResidentBytes: 2 << 20 });
   const kept = Array.from({ length: 400 }, (_, i) => {
     const slab = values.append(filled(100_000, i % 256));
-    return { slab, at: slab.used_bytes - 100_000 };
+    return { slab, at: slab.usedBytes - 100_000 };
   });
   const inMemory = new Set(kept.map(({ slab }) => slab).filter(({ bytes }) => bytes !== undefined));
   assert.equal(inMemory.size, 5, "twice the limit, and the open slab");
@@ -64,7 +64,7 @@ test("memory stays bounded while no asynchronous write completes, as during a re
 test("a discarded store keeps its values until the snapshot that is being read from it is complete", () => {
   const file = new MemorySlabFile(() => false);
   const fill = (byte: number) => {
-    const space = { store: new Store({ file, resident_bytes_max: 2 << 20 }), lessor: new Lessor() };
+    const space = { store: new Store({ file, maxResidentBytes: 2 << 20 }), lessor: new Lessor() };
     for (let i = 0; i < 2000; i++) {
       put(space, { key: `k${i}`, value: filled(4000, byte), lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
       file.flush();
@@ -83,7 +83,7 @@ test("a discarded store keeps its values until the snapshot that is being read f
 
 test("after a compaction the live values are defragmented, and the freed memory is released", () => {
   const file = new MemorySlabFile(() => false);
-  const space = { store: new Store({ file, resident_bytes_max: 2 << 20 }), lessor: new Lessor() };
+  const space = { store: new Store({ file, maxResidentBytes: 2 << 20 }), lessor: new Lessor() };
   const write = (key: string, byte: number) =>
     put(space, { key, value: filled(10_000, byte), lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
   // Every hundredth write creates a key that stays, and all others replace each other.
@@ -101,7 +101,7 @@ test("after a compaction the live values are defragmented, and the freed memory 
 test("slabs that fail to spill to a full disk are released with their values, and are spilled once there is space", () => {
   let isFull = true;
   const file = new MemorySlabFile(() => isFull);
-  const values = new Values({ file, resident_bytes_max: 4 << 20 });
+  const values = new Values({ file, maxResidentBytes: 4 << 20 });
   const write = (count: number) =>
     Array.from({ length: count }, () => {
       const slab = values.append(filled(100_000, 1));

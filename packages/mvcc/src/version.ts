@@ -45,7 +45,7 @@ export class Version implements VersionFields {
     this.size = fields.value.length;
     this.prev = prev;
     this.slab = values.append(fields.value);
-    this.at = this.slab.used_bytes - this.size;
+    this.at = this.slab.usedBytes - this.size;
   }
 
   /** Returns a view of the value. It must be used immediately, because the next write may move the value. */
@@ -69,7 +69,7 @@ export class Version implements VersionFields {
     const to = slab.owner.append(this.bytes());
     slab.owner.release(slab, this.size);
     this.slab = to;
-    this.at = to.used_bytes - this.size;
+    this.at = to.usedBytes - this.size;
   }
 }
 

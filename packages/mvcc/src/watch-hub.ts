@@ -30,8 +30,8 @@ export interface Watcher {
 }
 
 /** How much one step of a lagging watcher may do: the number of versions to read and of bytes to send. */
-const CATCH_UP_VERSIONS_MAX = 2048;
-const CATCH_UP_BYTES_MAX = 1 << 20;
+const MAX_CATCH_UP_VERSIONS = 2048;
+const MAX_CATCH_UP_BYTES = 1 << 20;
 
 /**
  * Delivers events to watchers in order, without gaps or duplicates, like etcd's watchableStore. Invariants:
@@ -140,7 +140,7 @@ export class WatchHub {
     let bytes = 0;
     for (let seen = 0, v = history.at(at); v; v = history.at(++at), seen++) {
       // The events of one revision must be delivered together.
-      if ((seen >= CATCH_UP_VERSIONS_MAX || bytes >= CATCH_UP_BYTES_MAX) && v.mod !== history.at(at - 1)?.mod) {
+      if ((seen >= MAX_CATCH_UP_VERSIONS || bytes >= MAX_CATCH_UP_BYTES) && v.mod !== history.at(at - 1)?.mod) {
         last = v.mod - 1;
         break;
       }

@@ -14,7 +14,7 @@ import type { ImageStore, StoredImage } from "./store.ts";
 import { linksOf, lstatIfExists, resolveInside } from "./symlinks.ts";
 
 /** The size of the largest manifest or configuration that is read. */
-const TEXT_BYTES_MAX = 8 * 1024 * 1024;
+const MAX_TEXT_BYTES = 8 * 1024 * 1024;
 
 /** One image in an archive. `config` and `layers` are paths of files in it. */
 interface ArchiveImage {
@@ -112,7 +112,7 @@ function pathInArchive(dir: string, path: string): string {
 }
 
 function read(dir: string, path: string): string {
-  const text = readTextIn([dir], path, TEXT_BYTES_MAX);
+  const text = readTextIn([dir], path, MAX_TEXT_BYTES);
   if (text === undefined) throw new ImageError("invalid", `the archive has no ${path}`);
   return text;
 }

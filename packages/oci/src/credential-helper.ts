@@ -3,7 +3,7 @@ import type { Credentials } from "./docker-config.ts";
 
 /** A helper may prompt for a password, but a pull can't wait forever. */
 const TIMEOUT_MS = 30_000;
-const OUTPUT_BYTES_MAX = 64 * 1024;
+const MAX_OUTPUT_BYTES = 64 * 1024;
 
 /**
  * Gets registry credentials from a Docker credential helper: a binary `docker-credential-<name>` on the PATH that reads the registry
@@ -11,7 +11,7 @@ const OUTPUT_BYTES_MAX = 64 * 1024;
  */
 export async function credentialsFromHelper(name: string, server: string): Promise<Credentials | undefined> {
   if (!/^[\w.-]+$/.test(name)) return undefined;
-  const options = { stdin: server, timeout_ms: TIMEOUT_MS, output_bytes_max: OUTPUT_BYTES_MAX };
+  const options = { stdin: server, timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES };
   return run([`docker-credential-${name}`, "get"], options).then(parseOutput, () => undefined);
 }
 

@@ -7,7 +7,7 @@ import type { HttpResponse } from "./http.ts";
 import type { Descriptor } from "./manifest.ts";
 import { retrying } from "./retry.ts";
 
-const ATTEMPTS_MAX = 5;
+const MAX_ATTEMPTS = 5;
 /** Received data is written in batches of this size. On a busy host, every write may have to wait for the CPU. */
 const BATCH_BYTES = 1024 * 1024;
 
@@ -26,7 +26,7 @@ export async function download(
   try {
     let state = await resume(handle, file, size);
     onBytes(state.offset);
-    await retrying(clock, ATTEMPTS_MAX, async (progressed) => {
+    await retrying(clock, MAX_ATTEMPTS, async (progressed) => {
       if (state.offset === size) return;
       const reply = await open_(state.offset);
       if (reply.status !== 206 && state.offset > 0) {

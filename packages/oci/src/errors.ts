@@ -14,10 +14,10 @@ export class ImageError extends Error {
 /** A retriable error, such as status 429 or 5xx, or a broken connection. */
 export class TransientError extends ImageError {
   /** The delay from the registry's Retry-After header. */
-  readonly retryAfter_ms: number | undefined;
+  readonly retryAfterMs: number | undefined;
 
-  constructor(message: string, retryAfter_ms?: number, options?: ErrorOptions) {
+  constructor(message: string, retryAfterMs?: number, options?: ErrorOptions) {
     super("unavailable", message, options);
-    this.retryAfter_ms = retryAfter_ms;
+    this.retryAfterMs = retryAfterMs;
   }
 }

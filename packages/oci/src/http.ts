@@ -24,7 +24,7 @@ export interface HttpResponse {
 
 /** A request fails if the registry sends no data for this time. */
 const IDLE_TIMEOUT_MS = 60_000;
-const TEXT_BYTES_MAX = 8 * 1024 * 1024;
+const MAX_TEXT_BYTES = 8 * 1024 * 1024;
 
 /** Sends one request on a new connection. @throws TransientError if there is no response */
 export async function send(dial: Dial, url: URL, { method = "GET", headers = {}, body, tls }: HttpRequest): Promise<HttpResponse> {
@@ -94,7 +94,7 @@ export async function textOf({ body, url }: HttpResponse): Promise<string> {
   try {
     for await (const chunk of body) {
       size += (chunk as Buffer).length;
-      if (size > TEXT_BYTES_MAX) throw new Error(`the response is longer than ${TEXT_BYTES_MAX} bytes`);
+      if (size > MAX_TEXT_BYTES) throw new Error(`the response is longer than ${MAX_TEXT_BYTES} bytes`);
       chunks.push(chunk as Buffer);
     }
   } catch (error) {

@@ -7,15 +7,15 @@ import type { ImageStore } from "./store.ts";
  * `--minimum-image-ttl-duration`.
  */
 export interface ImageGCPolicy {
-  high_percent: number;
-  low_percent: number;
-  unused_ms_min: number;
+  highPercent: number;
+  lowPercent: number;
+  minUnusedMs: number;
 }
 
-export const DEFAULT_IMAGE_GC_POLICY: ImageGCPolicy = { high_percent: 85, low_percent: 80, unused_ms_min: 2 * 60 * 1000 };
+export const DEFAULT_IMAGE_GC_POLICY: ImageGCPolicy = { highPercent: 85, lowPercent: 80, minUnusedMs: 2 * 60 * 1000 };
 
 /**
- * If disk usage exceeds `high_percent`, removes unused images, least recently used first, until it is down to `low_percent`. Returns the
+ * If disk usage exceeds `highPercent`, removes unused images, least recently used first, until it is down to `lowPercent`. Returns the
  * names of the removed images.
  */
 export async function collectByDiskUse(
@@ -24,12 +24,12 @@ export async function collectByDiskUse(
   policy: ImageGCPolicy = DEFAULT_IMAGE_GC_POLICY,
   usedPercent: () => number = () => diskPercent(store.dir),
 ): Promise<string[]> {
-  if (usedPercent() < policy.high_percent) return [];
+  if (usedPercent() < policy.highPercent) return [];
   await store.collect();
   const removed: string[] = [];
-  for (const { image, used_ms } of store.unused()) {
-    if (usedPercent() <= policy.low_percent) break;
-    if (clock.now() - used_ms < policy.unused_ms_min) continue;
+  for (const { image, usedMs } of store.unused()) {
+    if (usedPercent() <= policy.lowPercent) break;
+    if (clock.now() - usedMs < policy.minUnusedMs) continue;
     store.remove(image.name);
     await store.collect();
     removed.push(image.name);
@@ -49,8 +49,8 @@ function diskPercent(dir: string): number {
 }
 
 /** Removes all images that no container uses. Returns their names and the freed space. */
-export async function prune(store: ImageStore): Promise<{ names: string[]; freed_bytes: number }> {
+export async function prune(store: ImageStore): Promise<{ names: string[]; freedBytes: number }> {
   const names = store.unused().map(({ image }) => image.name);
   for (const name of names) store.remove(name);
-  return { names, freed_bytes: await store.collect() };
+  return { names, freedBytes: await store.collect() };
 }

@@ -12,8 +12,8 @@ export type EntryRole =
 
 const WHITEOUT = ".wh.";
 const OPAQUE = ".wh..wh..opq";
-const NAME_BYTES_MAX = 255;
-const PATH_BYTES_MAX = 4096;
+const MAX_NAME_BYTES = 255;
+const MAX_PATH_BYTES = 4096;
 
 /** Classifies an entry. Its path is absolute within the image. @throws ImageError if the path escapes the image */
 export function roleOf(name: string): EntryRole {
@@ -37,7 +37,7 @@ export function pathInside(name: string): string {
     else if (parts.pop() === undefined) throw new ImageError("invalid", `"${name}" is outside of the image`);
   }
   const path = `/${parts.join("/")}`;
-  if (path.includes("\0") || path.length > PATH_BYTES_MAX || parts.some((part) => Buffer.byteLength(part) > NAME_BYTES_MAX)) {
+  if (path.includes("\0") || path.length > MAX_PATH_BYTES || parts.some((part) => Buffer.byteLength(part) > MAX_NAME_BYTES)) {
     throw new ImageError("invalid", `"${name.slice(0, 100)}" is not a valid path`);
   }
   return path;

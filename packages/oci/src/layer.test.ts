@@ -79,8 +79,8 @@ test("a hostile layer can't write outside its directory or create devices", { sk
 });
 
 test("unpacking stops before an archive fills the disk", { skip }, async () => {
-  await assert.rejects(unpack([["a"], ["b"], ["c"]], { ...UNPACK_LIMITS, entries_max: 2 }), /more than 2 files/);
-  await assert.rejects(unpack([["a"]], { ...UNPACK_LIMITS, free_bytes_min: Number.MAX_SAFE_INTEGER }), /no space left on device/);
+  await assert.rejects(unpack([["a"], ["b"], ["c"]], { ...UNPACK_LIMITS, maxEntries: 2 }), /more than 2 files/);
+  await assert.rejects(unpack([["a"]], { ...UNPACK_LIMITS, minFreeBytes: Number.MAX_SAFE_INTEGER }), /no space left on device/);
 });
 
 test("stacked layers show replaced files, and hide deleted files and the contents of opaque directories", { skip }, async () => {

@@ -13,15 +13,15 @@ import { linksOf, lstatIfExists, realDirChecker, resolveInside } from "./symlink
 
 /** Limits for unpacking, so that a hostile or oversized archive can't fill the disk. */
 export interface UnpackLimits {
-  entries_max: number;
+  maxEntries: number;
   /** The disk space that has to stay free. */
-  free_bytes_min: number;
+  minFreeBytes: number;
 }
 
-export const UNPACK_LIMITS: UnpackLimits = { entries_max: 2_000_000, free_bytes_min: 512 * 1024 * 1024 };
+export const UNPACK_LIMITS: UnpackLimits = { maxEntries: 2_000_000, minFreeBytes: 512 * 1024 * 1024 };
 
 export interface Unpacked {
-  size_bytes: number;
+  sizeBytes: number;
   /** Directories that hide the lower layers' contents. */
   opaque: string[];
 }
@@ -38,10 +38,10 @@ const CHECK_ENTRIES = 10_000;
  * Whiteouts are hard links to a single device file. ext4 allows 65,000 links to a file, so a new one is created after this
  * number.
  */
-const LINKS_MAX = 60_000;
-const CAPABILITIES_MAX = 500;
+const MAX_LINKS = 60_000;
+const MAX_CAPABILITIES = 500;
 /** Each FIFO costs a mkfifo process, which takes a few milliseconds. */
-const PIPES_MAX = 100;
+const MAX_PIPES = 100;
 const CAPABILITY = "SCHILY.xattr.security.capability";
 
 /**
@@ -74,7 +74,7 @@ class Unpacker {
   private whiteouts = 0;
   private pipes = 0;
   private entries = 0;
-  private size_bytes = 0;
+  private sizeBytes = 0;
   private sinceCheck = { bytes: 0, entries: 0 };
   /** Caches the previous entry's parent directory, since most consecutive entries share it. */
   private parent = { given: "", real: "" };
@@ -88,7 +88,7 @@ class Unpacker {
 
   async add(entry: Entry): Promise<void> {
     const { header } = entry;
-    if (++this.entries > this.limits.entries_max) throw new ImageError("invalid", `a layer has more than ${this.limits.entries_max} files`);
+    if (++this.entries > this.limits.maxEntries) throw new ImageError("invalid", `a layer has more than ${this.limits.maxEntries} files`);
     this.checkSpace(0);
     const role = roleOf(header.name);
     if (role.kind === "opaque") this.opaque.add(this.resolve(role.dir));
@@ -109,12 +109,12 @@ class Unpacker {
     }
     await this.owners.finish(isInRealDir);
     setCapabilities(binaries);
-    return { size_bytes: this.size_bytes, opaque: [...this.opaque] };
+    return { sizeBytes: this.sizeBytes, opaque: [...this.opaque] };
   }
 
   private noteCapabilities(full: string, attribute: string | undefined): void {
     const text = attribute && capabilityText(Buffer.from(attribute, "utf8"));
-    if (text && this.capabilities.length < CAPABILITIES_MAX) this.capabilities.push([text, full]);
+    if (text && this.capabilities.length < MAX_CAPABILITIES) this.capabilities.push([text, full]);
   }
 
   private at(path: string): string {
@@ -173,7 +173,7 @@ class Unpacker {
     // Whiteouts only delete files of the layers below, whatever the order of the entries. Files of this layer stay.
     if (existing?.isDirectory()) this.opaque.add(real);
     if (existing) return;
-    if (this.whiteouts++ % LINKS_MAX === 0) {
+    if (this.whiteouts++ % MAX_LINKS === 0) {
       rmSync(this.whiteout, { force: true });
       execFileSync("mknod", [this.whiteout, "c", "0", "0"], { stdio: "pipe" });
     }
@@ -210,7 +210,7 @@ class Unpacker {
         this.noteCapabilities(full, (header.pax as Record<string, string> | undefined)?.[CAPABILITY]);
         return;
       case "fifo":
-        if (++this.pipes > PIPES_MAX) throw new ImageError("invalid", `a layer has more than ${PIPES_MAX} named pipes`);
+        if (++this.pipes > MAX_PIPES) throw new ImageError("invalid", `a layer has more than ${MAX_PIPES} named pipes`);
         execFileSync("mkfifo", [full], { stdio: "pipe" });
         return this.owners.set(full, header);
       default: // devices are skipped, since a container gets them from the node
@@ -252,13 +252,13 @@ class Unpacker {
   }
 
   private checkSpace(bytes: number): void {
-    this.size_bytes += bytes;
+    this.sizeBytes += bytes;
     this.sinceCheck.bytes += bytes;
     this.sinceCheck.entries++;
     if (this.sinceCheck.bytes < CHECK_BYTES && this.sinceCheck.entries < CHECK_ENTRIES && this.entries > 1) return;
     this.sinceCheck = { bytes: 0, entries: 0 };
     const { bavail, bsize, ffree, files } = statfsSync(this.root);
-    if (bavail * bsize < this.limits.free_bytes_min || (files > 0 && ffree < CHECK_ENTRIES * 2)) {
+    if (bavail * bsize < this.limits.minFreeBytes || (files > 0 && ffree < CHECK_ENTRIES * 2)) {
       throw new ImageError("unavailable", "no space left on device: the layer would fill the disk");
     }
   }

@@ -13,9 +13,9 @@ const TTL_MS = 24 * 60 * 60 * 1000;
 export async function removeLayers(directory: string, needed: ReadonlySet<string>): Promise<number> {
   const names = readdirSync(directory).filter((name) => !needed.has(name.replace(/\.json$/, "")));
   const records = names.filter((name) => /^[^.]+\.json$/.test(name));
-  let freed_bytes = 0;
+  let freedBytes = 0;
   for (const name of records) {
-    freed_bytes += sizeIn(join(directory, name));
+    freedBytes += sizeIn(join(directory, name));
     rmSync(join(directory, name), { force: true });
   }
   const isLayer = (name: string) => !name.includes(".");
@@ -25,26 +25,26 @@ export async function removeLayers(directory: string, needed: ReadonlySet<string
     renameSync(join(directory, name), trash);
     await removeTree(trash);
   }
-  return freed_bytes;
+  return freedBytes;
 }
 
 /** Removes old downloads, archives that a killed process was loading, and unfinished records. `dir` is the store's root. */
-export async function removeLeftovers(dir: string, now_ms: number): Promise<void> {
+export async function removeLeftovers(dir: string, nowMs: number): Promise<void> {
   const filesIn = (kind: string) => {
     const directory = join(dir, kind);
     return existsSync(directory) ? readdirSync(directory).map((name) => ({ name, file: join(directory, name) })) : [];
   };
   const records = [...filesIn("images"), ...filesIn("uses")].filter(({ name }) => name.startsWith("."));
   for (const { file } of [...filesIn("partial"), ...records]) {
-    const changed_ms = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? now_ms;
-    if (changed_ms < now_ms - TTL_MS) rmSync(file, { force: true });
+    const changedMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? nowMs;
+    if (changedMs < nowMs - TTL_MS) rmSync(file, { force: true });
   }
   for (const name of readdirSync(dir)) if (name.startsWith("load-")) await removeTree(join(dir, name));
 }
 
 function sizeIn(record: string): number {
   try {
-    return JSON.parse(readFileSync(record, "utf8")).size_bytes ?? 0;
+    return JSON.parse(readFileSync(record, "utf8")).sizeBytes ?? 0;
   } catch {
     return 0; // it was only partially written
   }

@@ -46,9 +46,9 @@ const MANIFEST_TYPES: NonEmpty<string> = [
 export const ACCEPTED = [...INDEX_TYPES, ...MANIFEST_TYPES].join(", ");
 
 /** The most layers of an image, as in Docker. overlayfs supports no more. */
-const LAYERS_MAX = 127;
+const MAX_LAYERS = 127;
 /** Each volume costs a container a mount. No real image has this many. */
-const VOLUMES_MAX = 100;
+const MAX_VOLUMES = 100;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
 const invalid = (why: string) => new ImageError("invalid", why);
@@ -63,7 +63,7 @@ export function parseManifest(text: string): { kind: "manifest"; manifest: Manif
   if (json["manifests"] && (json["layers"] || json["config"])) throw invalid("the manifest is ambiguous: it is both an image and an index");
   if (Array.isArray(json["manifests"])) return { kind: "index", manifests: json["manifests"].map((d) => descriptor(d, "index")) };
   if (!Array.isArray(json["layers"])) throw invalid("the manifest has no layers");
-  if (json["layers"].length > LAYERS_MAX) throw invalid(`max depth exceeded: the image has ${json["layers"].length} layers`);
+  if (json["layers"].length > MAX_LAYERS) throw invalid(`max depth exceeded: the image has ${json["layers"].length} layers`);
   const layers = json["layers"].map((layer) => descriptor(layer, "manifest"));
   return { kind: "manifest", manifest: { config: descriptor(json["config"], "manifest"), layers } };
 }
@@ -102,7 +102,7 @@ export function parseImageConfig(text: string): ImageConfig & Platform {
     workdir: asString(config["WorkingDir"]),
     user: asString(config["User"]),
     stopSignal: asString(config["StopSignal"]),
-    volumes: Object.keys(config["Volumes"] ?? {}).slice(0, VOLUMES_MAX),
+    volumes: Object.keys(config["Volumes"] ?? {}).slice(0, MAX_VOLUMES),
     diffIds,
     os: asString(json["os"]),
     architecture: asString(json["architecture"]),

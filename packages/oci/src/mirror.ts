@@ -24,7 +24,7 @@ export interface MirrorOptions {
 export const MIRROR_TOKEN_HEADER = "flotilla-mirror-token";
 
 /** The cache size for repositories and manifests. containerd requests each manifest two or three times. */
-const CACHE_SIZE_MAX = 100;
+const MAX_CACHE_SIZE = 100;
 
 /**
  * A pull-through registry mirror. A container runtime whose network can't reach registries can use it, and gets the same mirrors,
@@ -144,5 +144,5 @@ function basicCredentials(header = ""): Credentials | undefined {
 function cache<T>(map: Map<string, T>, key: string, value: T): void {
   map.delete(key);
   map.set(key, value);
-  if (map.size > CACHE_SIZE_MAX) deleteOldest(map);
+  if (map.size > MAX_CACHE_SIZE) deleteOldest(map);
 }

@@ -63,7 +63,7 @@ test("the image for this platform is chosen from an index, and its unpacked laye
   registry.pushText("web:1", index);
   const image = await pull("web:1");
   assert.deepEqual([image.id, image.repoDigest], [native.id, `${registry.host}/web@${digestOf(index)}`]);
-  assert.deepEqual([image.config.entrypoint, image.config.user, image.config.stopSignal, image.size_bytes], [["/app"], "7", "SIGQUIT", 8]);
+  assert.deepEqual([image.config.entrypoint, image.config.user, image.config.stopSignal, image.sizeBytes], [["/app"], "7", "SIGQUIT", 8]);
   assert.equal(readFileSync(locate(store.layersOf(image), "/bin/sh")!, "utf8"), "shell");
   const seen = count(/blobs/);
   await pull("web:1");
@@ -212,7 +212,7 @@ test("images in use are kept, and others are removed, least recently used first,
   const three = await pull("three:1");
   assert.ok(store.use("c1", one, dir));
   let used = 90;
-  const rules = { high_percent: 85, low_percent: 80, unused_ms_min: -1 };
+  const rules = { highPercent: 85, lowPercent: 80, minUnusedMs: -1 };
   assert.deepEqual(await collectByDiskUse(store, clock, rules, () => (used -= 4)), [two.name]);
   assert.deepEqual([store.find(two.name), store.isComplete(one), store.isComplete(three)], [undefined, true, true]);
   store.remove(one.name);

@@ -30,15 +30,15 @@ export interface PullConfig {
 }
 
 export interface PullProgress {
-  done_bytes: number;
-  total_bytes: number;
+  doneBytes: number;
+  totalBytes: number;
 }
 
-const MANIFEST_ATTEMPTS_MAX = 3;
+const MAX_MANIFEST_ATTEMPTS = 3;
 /** The number of layers that are downloaded at the same time. Docker's --max-concurrent-downloads has the same default. */
-const CONCURRENT_DOWNLOADS_MAX = 3;
-const INDEX_DEPTH_MAX = 3;
-const CONFIG_BYTES_MAX = 8 * 1024 * 1024;
+const MAX_CONCURRENT_DOWNLOADS = 3;
+const MAX_INDEX_DEPTH = 3;
+const MAX_CONFIG_BYTES = 8 * 1024 * 1024;
 
 /** Pulls an image from its registry into the store. @throws ImageError with containerd's messages */
 export async function pullImage(
@@ -84,7 +84,7 @@ interface Found {
 /** Fetches the manifest from the mirrors, then from the registry. If all fail, the last error is reported. */
 async function resolve({ clock, dial }: PullDeps, endpoints: readonly Endpoint[], reference: ImageReference): Promise<Found> {
   try {
-    return await retrying(clock, MANIFEST_ATTEMPTS_MAX, async () => {
+    return await retrying(clock, MAX_MANIFEST_ATTEMPTS, async () => {
       let failure: unknown;
       for (const endpoint of endpoints) {
         const repository = new Repository(dial, endpoint, reference);
@@ -125,25 +125,25 @@ async function fetchImage(
   if (diffIds.length !== manifest.layers.length) {
     throw new ImageError("invalid", `the manifest has ${manifest.layers.length} layers, the configuration ${diffIds.length}`);
   }
-  const requested = zip(manifest.layers, diffIds).map(([layer, diffId]) => ({ layer, diffId, done_bytes: 0 }));
+  const requested = zip(manifest.layers, diffIds).map(([layer, diffId]) => ({ layer, diffId, doneBytes: 0 }));
   const missing = requested.filter(({ diffId }, at) => diffIds.indexOf(diffId) === at && !store.hasLayer(diffId));
-  const total_bytes = missing.reduce((sum, { layer }) => sum + layer.size, 0);
-  const reportProgress = () => onProgress({ done_bytes: missing.reduce((sum, item) => sum + item.done_bytes, 0), total_bytes });
+  const totalBytes = missing.reduce((sum, { layer }) => sum + layer.size, 0);
+  const reportProgress = () => onProgress({ doneBytes: missing.reduce((sum, item) => sum + item.doneBytes, 0), totalBytes });
   reportProgress();
-  await inParallel(missing, CONCURRENT_DOWNLOADS_MAX, async (item) => {
+  await inParallel(missing, MAX_CONCURRENT_DOWNLOADS, async (item) => {
     const { layer, diffId } = item;
     await store.ensureLayer(diffId, async (dir) => {
       const file = store.partialFile(layer.digest, diffId);
       const open = (offset: number) => repository.blob(layer.digest, offset);
       await download(clock, open, layer, file, (count) => {
-        item.done_bytes += count;
+        item.doneBytes += count;
         reportProgress();
       });
       const unpacked = await unpackChecked(file, diffId, dir);
       await rm(file, { force: true });
       return unpacked;
     });
-    item.done_bytes = layer.size; // another pull may have downloaded it
+    item.doneBytes = layer.size; // another pull may have downloaded it
     reportProgress();
   });
   const stored = { name: canonicalName(image), id: manifest.config.digest, repoDigest, config: settings, ...store.stackOf(diffIds) };
@@ -173,18 +173,18 @@ async function manifestFor(
   platform: ReturnType<typeof platformOf>,
 ): Promise<Manifest> {
   let text = first;
-  for (let depth = 0; depth < INDEX_DEPTH_MAX; depth++) {
+  for (let depth = 0; depth < MAX_INDEX_DEPTH; depth++) {
     const parsed = parseManifest(text);
     if (parsed.kind === "manifest") return parsed.manifest;
     const { digest } = choosePlatform(parsed.manifests, platform);
-    text = (await retrying(clock, MANIFEST_ATTEMPTS_MAX, () => repository.manifest(digest))).text;
+    text = (await retrying(clock, MAX_MANIFEST_ATTEMPTS, () => repository.manifest(digest))).text;
   }
   throw new ImageError("invalid", "the image's indexes are nested too deeply");
 }
 
 function configText(clock: Clock, repository: Repository, { digest, size }: Descriptor): Promise<string> {
-  if (size > CONFIG_BYTES_MAX) throw new ImageError("invalid", `the image configuration has ${size} bytes`);
-  return retrying(clock, MANIFEST_ATTEMPTS_MAX, async () => {
+  if (size > MAX_CONFIG_BYTES) throw new ImageError("invalid", `the image configuration has ${size} bytes`);
+  return retrying(clock, MAX_MANIFEST_ATTEMPTS, async () => {
     const text = await textOf(await repository.blob(digest, 0));
     const found = `sha256:${createHash("sha256").update(text).digest("hex")}`;
     if (found === digest) return text;

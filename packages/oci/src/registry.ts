@@ -8,7 +8,7 @@ import { ACCEPTED } from "./manifest.ts";
 import { fullName, type ImageReference } from "./reference.ts";
 import { type Endpoint, repositoryAt } from "./registries.ts";
 
-const REDIRECTS_MAX = 10;
+const MAX_REDIRECTS = 10;
 
 /** A repository of a registry (OCI distribution specification). It keeps the token that the registry has issued. */
 export class Repository {
@@ -68,7 +68,7 @@ export class Repository {
   /** Sends a request and follows redirects, which are common for blobs. Another host doesn't get the credentials. */
   private async follow(first: URL, headers: Record<string, string>): Promise<HttpResponse> {
     let url = first;
-    for (let hops = 0; hops <= REDIRECTS_MAX; hops++) {
+    for (let hops = 0; hops <= MAX_REDIRECTS; hops++) {
       const authHeader: Record<string, string> =
         url.origin === first.origin && this.authorization ? { authorization: this.authorization } : {};
       const reply = await send(this.dial, url, { headers: { ...headers, ...authHeader }, tls: this.endpoint.tls });
@@ -79,7 +79,7 @@ export class Repository {
         throw new ImageError("invalid", `the registry redirects to ${url.protocol}`);
       this.rejectLocal(url);
     }
-    throw new ImageError("unavailable", `${first.origin}${first.pathname}: stopped after ${REDIRECTS_MAX} redirects`);
+    throw new ImageError("unavailable", `${first.origin}${first.pathname}: stopped after ${MAX_REDIRECTS} redirects`);
   }
 
   private rejectLocal(url: URL): void {
@@ -158,8 +158,8 @@ export class Repository {
     const status = `unexpected status from GET request to ${reply.url.origin}${reply.url.pathname}: ${reply.status} ${reply.statusText}`;
     const message = serverMessage ? `${status} - Server message: ${serverMessage}` : status;
     if (reply.status !== 429 && reply.status < 500) return new ImageError("unavailable", message);
-    const wait_s = Number(reply.headers["retry-after"]);
-    return new TransientError(message, Number.isFinite(wait_s) ? wait_s * 1000 : undefined);
+    const waitSeconds = Number(reply.headers["retry-after"]);
+    return new TransientError(message, Number.isFinite(waitSeconds) ? waitSeconds * 1000 : undefined);
   }
 }
 

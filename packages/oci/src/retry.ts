@@ -3,7 +3,7 @@ import { TransientError } from "./errors.ts";
 
 const FIRST_WAIT_MS = 250;
 /** The maximum delay between attempts. If Retry-After is longer, the error is rethrown, since the caller has its own backoff. */
-const WAIT_MAX_MS = 10_000;
+const MAX_WAIT_MS = 10_000;
 
 /**
  * Retries on TransientError with exponential backoff. @throws the last error after `tries` failures
@@ -17,9 +17,9 @@ export async function retrying<T>(clock: Clock, tries: number, work: (progressed
       });
     } catch (error) {
       if (!(error instanceof TransientError) || ++failures >= tries) throw error;
-      const wait_ms = error.retryAfter_ms ?? FIRST_WAIT_MS * 2 ** (failures - 1);
-      if (wait_ms > WAIT_MAX_MS) throw error;
-      await sleep(clock, wait_ms);
+      const waitMs = error.retryAfterMs ?? FIRST_WAIT_MS * 2 ** (failures - 1);
+      if (waitMs > MAX_WAIT_MS) throw error;
+      await sleep(clock, waitMs);
     }
   }
 }

@@ -45,14 +45,14 @@ export function resolveIn(layers: readonly string[], path: string, isHidden: (pa
 
 /**
  * Reads a short text file of an image, such as /etc/passwd. Returns undefined unless it is a regular file, since reading a FIFO would block
- * forever. @throws Error if the file has more than `bytes_max` bytes
+ * forever. @throws Error if the file has more than `maxBytes` bytes
  */
-export function readTextIn(layers: readonly string[], path: string, bytes_max: number): string | undefined {
+export function readTextIn(layers: readonly string[], path: string, maxBytes: number): string | undefined {
   const file = locate(layers, resolveIn(layers, path));
   if (file === undefined) return undefined;
   const stats = lstatIfExists(file);
   if (!stats?.isFile()) return undefined;
-  if (stats.size > bytes_max) throw new Error(`${path} of the image has ${stats.size} bytes, more than ${bytes_max}`);
+  if (stats.size > maxBytes) throw new Error(`${path} of the image has ${stats.size} bytes, more than ${maxBytes}`);
   return readFileSync(file, "utf8");
 }
 

@@ -23,7 +23,7 @@ async function add(store: ImageStore): Promise<void> {
   const layer = (names: string[], opaque: string[]) => async (dir: string) => {
     mkdirSync(join(dir, "a"));
     for (const name of names) writeFileSync(join(dir, "a", name), "");
-    return { size_bytes: 1, opaque } satisfies Unpacked;
+    return { sizeBytes: 1, opaque } satisfies Unpacked;
   };
   const release = await store.holdLayers();
   try {
@@ -76,7 +76,7 @@ test("garbage collection removes archives that a killed process was loading, and
 test("layers aren't collected because of an I/O error", async () => {
   const root = join(dir, "unreadable");
   const store = new ImageStore(root, clock);
-  await store.ensureLayer(digest("1"), async () => ({ size_bytes: 1, opaque: [] }));
+  await store.ensureLayer(digest("1"), async () => ({ sizeBytes: 1, opaque: [] }));
   const config = { diffIds: [digest("1")] } as ImageConfig;
   store.save({ name: "app:1", id: digest("3"), repoDigest: "", config, ...store.stackOf(config.diffIds) });
   // A symlink to itself fails with ELOOP, even for root.

@@ -33,7 +33,7 @@ export interface StoredImage {
   id: string;
   /** The name with the registry's digest, such as "nginx@sha256:…". It is "" for an image from an archive. */
   repoDigest: string;
-  size_bytes: number;
+  sizeBytes: number;
   config: ImageConfig;
   /** Names of the layer directories, topmost first. */
   stack: string[];
@@ -154,19 +154,19 @@ export class ImageStore {
    * Returns the layers of an image, topmost first. A layer with opaque directories has an extra layer below it that hides their old
    * contents.
    */
-  stackOf(diffIds: readonly string[]): { stack: string[]; size_bytes: number } {
+  stackOf(diffIds: readonly string[]): { stack: string[]; sizeBytes: number } {
     // Of duplicate layers only the upper one is kept. It has all the files, and overlayfs rejects duplicates.
     const lowestFirst = diffIds.filter((id, at) => diffIds.lastIndexOf(id) === at);
     let stack: string[] = [];
-    let size_bytes = 0;
+    let sizeBytes = 0;
     for (const diffId of lowestFirst) {
       const layer = this.layer(diffId);
       if (!layer) throw new Error(`layer ${diffId} is missing`);
-      size_bytes += layer.size_bytes;
+      sizeBytes += layer.sizeBytes;
       const mask = layer.opaque.length > 0 && stack.length > 0 ? this.mask(stack, layer) : undefined;
       stack = [layerDirName(diffId), ...(mask ? [mask] : []), ...stack];
     }
-    return { stack, size_bytes };
+    return { stack, sizeBytes };
   }
 
   /** Returns a stable path for a download, so that it can be resumed. */
@@ -192,14 +192,14 @@ export class ImageStore {
   }
 
   /** Lists the images that no container uses, least recently used first. */
-  unused(): { image: StoredImage; used_ms: number }[] {
+  unused(): { image: StoredImage; usedMs: number }[] {
     const used = new Set(this.uses().map(({ id }) => id));
     return this.records("images")
       .flatMap((file) => {
         const image = readJson<StoredImage>(file);
-        return image && !used.has(image.id) ? [{ image, used_ms: statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0 }] : [];
+        return image && !used.has(image.id) ? [{ image, usedMs: statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0 }] : [];
       })
-      .sort((a, b) => a.used_ms - b.used_ms);
+      .sort((a, b) => a.usedMs - b.usedMs);
   }
 
   /** Prevents the removal of layers until the returned lock is released. */
@@ -219,9 +219,9 @@ export class ImageStore {
       const needed = new Set([...this.list(), ...this.uses()].flatMap(({ stack }) => stack));
       const layers = this.ensurePath("layers");
       chmodSync(layers, PRIVATE); // earlier versions made it world-readable
-      const freed_bytes = await removeLayers(layers, needed);
+      const freedBytes = await removeLayers(layers, needed);
       await removeLeftovers(this.dir, this.clock.now());
-      return freed_bytes;
+      return freedBytes;
     } finally {
       release();
     }
@@ -246,7 +246,7 @@ export class ImageStore {
       const under = below.map((layer) => join(this.dir, "layers", layer));
       if (!maskDirectories(under, opaque, fresh, (path) => linkSync(whiteout, path))) return undefined;
       if (!existsSync(dir)) renameSync(fresh, dir);
-      this.write(`${dir}.json`, { diffId: "", size_bytes: 0, opaque: [] } satisfies LayerRecord);
+      this.write(`${dir}.json`, { diffId: "", sizeBytes: 0, opaque: [] } satisfies LayerRecord);
       return name;
     } finally {
       rmSync(fresh, { recursive: true, force: true });

@@ -1,7 +1,7 @@
 import { lstatSync, readlinkSync, type Stats } from "node:fs";
 import { dirname, join } from "node:path";
 
-const LINKS_MAX = 40; // the same limit as the kernel's MAXSYMLINKS
+const MAX_LINKS = 40; // the same limit as the kernel's MAXSYMLINKS
 
 /**
  * Resolves the symlinks in a path as if chrooted into the image: a link to /run leads to the image's /run, not the node's. @throws Error if
@@ -23,7 +23,7 @@ export function resolveInside(path: string, linkOf: (path: string) => string | u
       done.push(segment);
       continue;
     }
-    if (++links > LINKS_MAX) throw new Error(`too many symbolic links in ${path}`);
+    if (++links > MAX_LINKS) throw new Error(`too many symbolic links in ${path}`);
     if (target.startsWith("/")) done.length = 0;
     pending = [...target.split("/").filter((p) => p !== ""), ...pending];
   }

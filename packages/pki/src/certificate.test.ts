@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { certify, createCa, createCsr, issue, parseCsr, pem, signCsr } from "./index.ts";
 
-const env = { now_ms: Date.UTC(2026, 0, 2, 3, 4, 5), random: seededRandom(1) };
+const env = { nowMs: Date.UTC(2026, 0, 2, 3, 4, 5), random: seededRandom(1) };
 const ca = createCa("kubernetes", env);
 const hasOpenssl = spawnSync("openssl", ["version"]).status === 0;
 
@@ -114,14 +114,14 @@ test("CSRs from openssl are signed, for every key type and hash function", { ski
 
 test("a certificate never outlives its CA", () => {
   const spki = parseCsr(createCsr({ commonName: "x" }).csr).spki;
-  const cert = certify(ca, spki, { subject: { commonName: "x" }, usages: ["client"], validity_ms: 100 * 365 * 86_400_000 }, env);
+  const cert = certify(ca, spki, { subject: { commonName: "x" }, usages: ["client"], validityMs: 100 * 365 * 86_400_000 }, env);
   assert.equal(new X509Certificate(cert).validTo, new X509Certificate(ca.cert).validTo);
 });
 
 test("openssl accepts the chain", (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
-  const now = { now_ms: Date.now(), random: seededRandom(2) };
+  const now = { nowMs: Date.now(), random: seededRandom(2) };
   const clusterCa = createCa("kubernetes", now);
   const leaf = issue(clusterCa, { subject: { commonName: "kube-apiserver" }, altNames: ["kubernetes"], usages: ["server"] }, now);
   writeFileSync(join(dir, "ca.crt"), clusterCa.cert);

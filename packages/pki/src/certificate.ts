@@ -45,12 +45,12 @@ export interface IssueOptions extends Partial<AltNames> {
   usages: readonly Usage[];
   /** The key usages. Defaults to both. An empty list sets no restriction. */
   keyUsages?: readonly KeyUsage[];
-  validity_ms?: number;
+  validityMs?: number;
 }
 
 /** The current time, from which a certificate's validity follows, and randomness for its serial number. */
 export interface IssueEnv {
-  now_ms: number;
+  nowMs: number;
   random: Random;
 }
 
@@ -77,7 +77,7 @@ export function createCa(commonName: string, env: IssueEnv): KeyPair {
     subject: name,
     spki,
     signingKey: key,
-    validity_ms: CA_VALIDITY_MS,
+    validityMs: CA_VALIDITY_MS,
     env,
     extensions: [
       extension(id_ce_keyUsage, new KeyUsageBits(CA_KEY_USAGE), true),
@@ -104,7 +104,7 @@ export function certify(signer: KeyPair, spki: Uint8Array, options: IssueOptions
     subject,
     spki,
     signingKey: ca.key,
-    validity_ms: Math.min(options.validity_ms ?? LEAF_VALIDITY_MS, ca.notAfter_ms - env.now_ms),
+    validityMs: Math.min(options.validityMs ?? LEAF_VALIDITY_MS, ca.notAfterMs - env.nowMs),
     env,
     extensions: [
       ...keyUsageExtensions(options.keyUsages ?? ["digital signature", "key encipherment"]),
@@ -121,7 +121,7 @@ interface ParsedCa {
   name: Name;
   key: KeyObject;
   keyId: KeyIdentifier;
-  notAfter_ms: number;
+  notAfterMs: number;
 }
 
 /** Parsing a CA costs as much as issuing a certificate, and a new cluster needs dozens of certificates from the same CA. */
@@ -135,7 +135,7 @@ function parseCa(signer: KeyPair): ParsedCa {
     name: fromDer(raw, Certificate).tbsCertificate.subject,
     key: loadPrivateKey(signer.key),
     keyId: keyId(publicKeyDer(publicKey)),
-    notAfter_ms: new Date(validTo).getTime(),
+    notAfterMs: new Date(validTo).getTime(),
   };
   parsedCas.set(signer, parsed);
   return parsed;
@@ -152,13 +152,13 @@ interface Template {
   subject: Name;
   spki: Uint8Array;
   signingKey: KeyObject;
-  validity_ms: number;
+  validityMs: number;
   env: IssueEnv;
   extensions: Extension[];
 }
 
 /** Encodes and signs a certificate of version 3 (RFC 5280, section 4.1). */
-function signCertificate({ issuer, subject, spki, signingKey, validity_ms, env, extensions }: Template): string {
+function signCertificate({ issuer, subject, spki, signingKey, validityMs, env, extensions }: Template): string {
   const serial = Buffer.from(env.random.bytes(16));
   // The serial number must be positive and have no leading zero.
   serial[0] = (serial.readUInt8(0) & 0x7f) | 0x40;
@@ -167,7 +167,7 @@ function signCertificate({ issuer, subject, spki, signingKey, validity_ms, env, 
     serialNumber: toArrayBuffer(serial),
     signature: signatureAlgorithm(signingKey),
     issuer,
-    validity: new Validity({ notBefore: new Date(env.now_ms - BACKDATE_MS), notAfter: new Date(env.now_ms + validity_ms) }),
+    validity: new Validity({ notBefore: new Date(env.nowMs - BACKDATE_MS), notAfter: new Date(env.nowMs + validityMs) }),
     subject,
     subjectPublicKeyInfo: publicKeyInfo(spki),
     extensions: new Extensions(extensions),

@@ -9,7 +9,7 @@ import { type AltNames, decodeAltNames, decodeName, encodeAltNames, encodeName, 
 
 const LABEL = "CERTIFICATE REQUEST";
 /** The usual request has less than 1 KiB. */
-const REQUEST_BYTES_MAX = 16 << 10;
+const MAX_REQUEST_BYTES = 16 << 10;
 const OID_EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
 const OID_RSA_PSS = "1.2.840.113549.1.1.10";
 /** The hash function of each signature algorithm (RFC 4055, RFC 5758 and RFC 8410). Ed25519 has its own. */
@@ -61,7 +61,7 @@ export function createCsr(subject: Subject, hosts: readonly string[] = [], typed
 /** @throws Error if the request is malformed, too large, or not signed by its own key */
 export function parseCsr(csrPem: string): ParsedCsr {
   const der = pemBody(csrPem, LABEL);
-  if (der.length > REQUEST_BYTES_MAX) throw new Error(`the certificate request is larger than ${REQUEST_BYTES_MAX} bytes`);
+  if (der.length > MAX_REQUEST_BYTES) throw new Error(`the certificate request is larger than ${MAX_REQUEST_BYTES} bytes`);
   const request = fromDer(der, CertificationRequest);
   const { subject, subjectPKInfo, attributes } = request.certificationRequestInfo;
   const spki = toDer(subjectPKInfo);
@@ -89,7 +89,7 @@ function requestedAltNames(attributes: Attributes): AltNames {
 export function signCsr(
   ca: KeyPair,
   csrPem: string,
-  options: Pick<IssueOptions, "usages" | "keyUsages" | "validity_ms">,
+  options: Pick<IssueOptions, "usages" | "keyUsages" | "validityMs">,
   env: IssueEnv,
 ): string {
   const { spki, ...names } = parseCsr(csrPem);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { createCa, validateKeyPair } from "./index.ts";
 
-const ca = createCa("kubernetes", { now_ms: 0, random: seededRandom(1) });
+const ca = createCa("kubernetes", { nowMs: 0, random: seededRandom(1) });
 const certificate = new X509Certificate(ca.cert).raw;
 const problemWith = (key: KeyObject, type: "pkcs1" | "pkcs8" | "sec1") => validateKeyPair(certificate, key.export({ type, format: "der" }));
 

@@ -17,10 +17,10 @@ const USAGES: Record<string, Usage> = { [id_kp_serverAuth]: "server", [id_kp_cli
 
 /**
  * Issues a new key and certificate with the subject, the SANs and the extended key usages of an existing one, as `kubeadm certs renew` does.
- * @param validity_ms defaults to a year
+ * @param validityMs defaults to a year
  * @throws Error if the certificate is malformed
  */
-export function renew(signer: KeyPair, certPem: string, env: IssueEnv, validity_ms?: number): KeyPair {
+export function renew(signer: KeyPair, certPem: string, env: IssueEnv, validityMs?: number): KeyPair {
   const { subject, extensions = [] } = fromDer(pemBody(certPem, "CERTIFICATE"), Certificate).tbsCertificate;
   const items = <T>(id: string, type: new () => T[]): T[] =>
     [...extensions].filter(({ extnID }) => extnID === id).flatMap(({ extnValue }) => [...AsnConvert.parse(extnValue, type)]);
@@ -28,7 +28,7 @@ export function renew(signer: KeyPair, certPem: string, env: IssueEnv, validity_
     subject: decodeName(subject),
     ...decodeAltNames(items(id_ce_subjectAltName, SubjectAlternativeName)),
     usages: items(id_ce_extKeyUsage, ExtendedKeyUsage).flatMap((id) => USAGES[id] ?? []),
-    ...(validity_ms !== undefined && { validity_ms }),
+    ...(validityMs !== undefined && { validityMs }),
   };
   return issue(signer, options, env);
 }

@@ -15,16 +15,16 @@ test("a failure reports the command, its exit code and its output", async () => 
 });
 
 test("a missing binary is ENOENT, and its timeout doesn't keep the process alive", async () => {
-  await assert.rejects(run(["/no/such/binary"], { timeout_ms: 3_600_000 }), { name: "CommandError", code: "ENOENT" });
+  await assert.rejects(run(["/no/such/binary"], { timeoutMs: 3_600_000 }), { name: "CommandError", code: "ENOENT" });
 });
 
 test("a command is killed after its timeout", async () => {
-  const { code, signal } = await capture(["sleep", "3600"], { timeout_ms: 1 });
+  const { code, signal } = await capture(["sleep", "3600"], { timeoutMs: 1 });
   assert.deepEqual([code, signal], [null, "SIGKILL"]);
 });
 
 test("capture truncates long output, and run rejects it", async () => {
-  const { stdout, truncated } = await capture(shell("echo 123456"), { output_bytes_max: 4 });
+  const { stdout, truncated } = await capture(shell("echo 123456"), { maxOutputBytes: 4 });
   assert.deepEqual([stdout.toString(), truncated], ["1234", true]);
-  await assert.rejects(run(shell("echo 123456"), { output_bytes_max: 4 }), /printed more than 4 bytes/);
+  await assert.rejects(run(shell("echo 123456"), { maxOutputBytes: 4 }), /printed more than 4 bytes/);
 });

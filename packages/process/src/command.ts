@@ -8,13 +8,13 @@ export interface CommandOptions {
   /** The complete environment. By default, the child inherits ours. */
   env?: Record<string, string> | undefined;
   /** After this time the process gets `killSignal`, and further output is ignored. By default there is no timeout. */
-  timeout_ms?: number | undefined;
+  timeoutMs?: number | undefined;
   /** Has the same effect as the timeout when it aborts. */
   signal?: AbortSignal | undefined;
   /** Defaults to SIGKILL. */
   killSignal?: NodeJS.Signals;
   /** The limit for each of stdout and stderr, by default 16 MiB. The rest is discarded. */
-  output_bytes_max?: number | undefined;
+  maxOutputBytes?: number | undefined;
 }
 
 export interface CommandResult {
@@ -23,7 +23,7 @@ export interface CommandResult {
   signal: NodeJS.Signals | null;
   stdout: Buffer;
   stderr: Buffer;
-  /** Whether stdout exceeded `output_bytes_max`. */
+  /** Whether stdout exceeded `maxOutputBytes`. */
   truncated: boolean;
 }
 
@@ -42,7 +42,7 @@ export class CommandError extends Error {
   }
 }
 
-const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 /** Runs a command and returns its stdout. @throws CommandError unless it exits with 0 and its output is complete */
 export async function run(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
@@ -59,11 +59,11 @@ export async function run(argv: readonly string[], options: CommandOptions = {})
 
 /** Runs a command and returns its exit status and output, also if it fails. @throws Node's system error if it can't be started */
 export function capture([command = "", ...args]: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
-  const { stdin, cwd, env, timeout_ms, signal: canceled, killSignal = "SIGKILL", output_bytes_max = OUTPUT_BYTES_MAX } = options;
+  const { stdin, cwd, env, timeoutMs, signal: canceled, killSignal = "SIGKILL", maxOutputBytes = MAX_OUTPUT_BYTES } = options;
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { cwd, env, stdio: [stdin === undefined ? "ignore" : "pipe", "pipe", "pipe"] });
-    const stdout = collect(child.stdout, output_bytes_max);
-    const stderr = collect(child.stderr, output_bytes_max);
+    const stdout = collect(child.stdout, maxOutputBytes);
+    const stderr = collect(child.stderr, maxOutputBytes);
     const kill = () => {
       child.kill(killSignal);
       // The command's own children may keep the pipes open.
@@ -71,7 +71,7 @@ export function capture([command = "", ...args]: readonly string[], options: Com
       child.stderr?.destroy();
     };
     // The `timeout` option of spawn leaves its timer behind if the command can't be started.
-    const timer = timeout_ms ? setTimeout(kill, timeout_ms) : undefined;
+    const timer = timeoutMs ? setTimeout(kill, timeoutMs) : undefined;
     if (canceled?.aborted) kill();
     canceled?.addEventListener("abort", kill);
     const disarm = () => {
@@ -84,7 +84,7 @@ export function capture([command = "", ...args]: readonly string[], options: Com
     });
     child.on("close", (code, signal) => {
       disarm();
-      const truncated = stdout.total_bytes > output_bytes_max;
+      const truncated = stdout.totalBytes > maxOutputBytes;
       resolve({ code, signal, stdout: Buffer.concat(stdout.chunks), stderr: Buffer.concat(stderr.chunks), truncated });
     });
     child.stdin?.on("error", () => {}); // the command may exit without reading its input
@@ -92,11 +92,11 @@ export function capture([command = "", ...args]: readonly string[], options: Com
   });
 }
 
-function collect(stream: Readable | null, limit_bytes: number): { chunks: Buffer[]; total_bytes: number } {
-  const output: { chunks: Buffer[]; total_bytes: number } = { chunks: [], total_bytes: 0 };
+function collect(stream: Readable | null, limitBytes: number): { chunks: Buffer[]; totalBytes: number } {
+  const output: { chunks: Buffer[]; totalBytes: number } = { chunks: [], totalBytes: 0 };
   stream?.on("data", (chunk: Buffer) => {
-    if (output.total_bytes < limit_bytes) output.chunks.push(chunk.subarray(0, limit_bytes - output.total_bytes));
-    output.total_bytes += chunk.length;
+    if (output.totalBytes < limitBytes) output.chunks.push(chunk.subarray(0, limitBytes - output.totalBytes));
+    output.totalBytes += chunk.length;
   });
   return output;
 }

@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { HostLoad, hostCpus } from "./host-load.ts";
 
-function setUp(last_ms?: number) {
+function setUp(lastMs?: number) {
   const clock = new FakeClock();
   const cpus = { cores: 2, now: 1, runnable: () => cpus.now };
-  const load = new HostLoad(clock, cpus, last_ms);
+  const load = new HostLoad(clock, cpus, lastMs);
   const pass = (seconds: number, runnable: number) => {
     cpus.now = runnable;
     for (let i = 0; i < seconds * 5; i++) clock.advance(200);
@@ -18,7 +18,7 @@ test("the host is busy if the run queue is long most of the time, not just durin
   const { load, pass } = setUp();
   pass(5, 1);
   pass(4, 40); // the cluster recovers
-  assert.deepEqual(load.summary(), { cores: 2, perCore: 0.5, peakPerCore: 20, late_ms: 0, isBusy: false });
+  assert.deepEqual(load.summary(), { cores: 2, perCore: 0.5, peakPerCore: 20, lateMs: 0, isBusy: false });
   pass(10, 40);
   assert.equal(load.summary().isBusy, true);
 });

@@ -17,7 +17,7 @@ export interface LoadSummary {
   /** The maximum of the same. */
   peakPerCore: number;
   /** The worst timer delay in this process. */
-  late_ms: number;
+  lateMs: number;
   isBusy: boolean;
 }
 
@@ -40,14 +40,14 @@ export class HostLoad {
   private readonly clock: Clock;
   private readonly cpus: CpuStats;
   private readonly samplesMax: number;
-  private readonly samples: { perCore: number; late_ms: number }[] = [];
+  private readonly samples: { perCore: number; lateMs: number }[] = [];
   private timer: Timer;
   /** The number of active `suspend` calls. */
   private suspensions = 0;
 
-  /** @param last_ms the length of a sliding window; by default all samples count */
-  constructor(clock: Clock, cpus: CpuStats = hostCpus, last_ms = Number.POSITIVE_INFINITY) {
-    this.samplesMax = last_ms / SAMPLE_MS;
+  /** @param lastMs the length of a sliding window; by default all samples count */
+  constructor(clock: Clock, cpus: CpuStats = hostCpus, lastMs = Number.POSITIVE_INFINITY) {
+    this.samplesMax = lastMs / SAMPLE_MS;
     this.clock = clock;
     this.cpus = cpus;
     this.timer = this.next();
@@ -67,8 +67,8 @@ export class HostLoad {
     const { cores } = this.cpus;
     const sorted = this.samples.map(({ perCore }) => perCore).sort((a, b) => a - b);
     const perCore = sorted[sorted.length >> 1] ?? 0;
-    const late_ms = Math.max(0, ...this.samples.map((sample) => sample.late_ms));
-    return { cores, perCore, peakPerCore: sorted.at(-1) ?? 0, late_ms, isBusy: perCore > BUSY_PER_CORE };
+    const lateMs = Math.max(0, ...this.samples.map((sample) => sample.lateMs));
+    return { cores, perCore, peakPerCore: sorted.at(-1) ?? 0, lateMs, isBusy: perCore > BUSY_PER_CORE };
   }
 
   stop(): void {
@@ -76,10 +76,10 @@ export class HostLoad {
   }
 
   private next(): Timer {
-    const due_ms = this.clock.monotonic() + SAMPLE_MS;
+    const dueMs = this.clock.monotonic() + SAMPLE_MS;
     return this.clock.setTimeout(() => {
-      const late_ms = Math.max(0, this.clock.monotonic() - due_ms);
-      if (this.suspensions === 0) this.samples.push({ perCore: this.cpus.runnable() / this.cpus.cores, late_ms });
+      const lateMs = Math.max(0, this.clock.monotonic() - dueMs);
+      if (this.suspensions === 0) this.samples.push({ perCore: this.cpus.runnable() / this.cpus.cores, lateMs });
       if (this.samples.length > this.samplesMax) this.samples.shift();
       this.timer = this.next();
     }, SAMPLE_MS);
@@ -87,7 +87,7 @@ export class HostLoad {
 }
 
 /** Formats a summary for humans. */
-export const loadText = ({ cores, perCore, peakPerCore, late_ms }: LoadSummary): string =>
-  `on each of its ${cores} cores, ${round(perCore)} processes were runnable (peak ${round(peakPerCore)}), and timers fired up to ${Math.round(late_ms)} ms late`;
+export const loadText = ({ cores, perCore, peakPerCore, lateMs }: LoadSummary): string =>
+  `on each of its ${cores} cores, ${round(perCore)} processes were runnable (peak ${round(peakPerCore)}), and timers fired up to ${Math.round(lateMs)} ms late`;
 
 const round = (value: number): string => String(Math.round(value * 10) / 10);

@@ -4,14 +4,14 @@ import { createLogger } from "./logger.ts";
 
 const errno = (code: string) => Object.assign(new Error(code), { code });
 
-/** A fake disk with `capacity_bytes` of space. */
-function disk(capacity_bytes: number) {
-  const file = { text: "", room_bytes: capacity_bytes };
+/** A fake disk with `capacityBytes` of space. */
+function disk(capacityBytes: number) {
+  const file = { text: "", roomBytes: capacityBytes };
   const write = (_fd: number, data: Uint8Array): number => {
-    const part = data.subarray(0, file.room_bytes);
+    const part = data.subarray(0, file.roomBytes);
     if (part.length === 0) throw errno("ENOSPC");
     file.text += Buffer.from(part).toString();
-    file.room_bytes -= part.length;
+    file.roomBytes -= part.length;
     return part.length;
   };
   return { file, write };
@@ -21,9 +21,9 @@ test("a full disk drops log lines without crashing the process, and their count 
   const { file, write } = disk(10_000);
   const log = createLogger("test", 0, write);
   log.info("before");
-  file.room_bytes = 20;
+  file.roomBytes = 20;
   for (const message of ["torn", "lost", "lost too"]) log.warn(message);
-  file.room_bytes = 10_000;
+  file.roomBytes = 10_000;
   log.info("after");
   log.info("last");
   const lines = file.text.trimEnd().split("\n");

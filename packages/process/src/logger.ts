@@ -29,7 +29,7 @@ function serializeError(error: Error): unknown {
 type WriteBytes = (fd: number, data: Uint8Array) => number;
 
 const BUSY_RETRY_MS = 10;
-const BUSY_TRIES_MAX = 100;
+const MAX_BUSY_TRIES = 100;
 
 /**
  * Writes log lines. A line that can't be written, because the disk is full or the pipe is closed, is dropped and counted. A logging failure
@@ -61,7 +61,7 @@ class LogOutput {
         at += this.writeBytes(this.fd, data.subarray(at));
       } catch (error) {
         // The reader is slow. Wait for it, but for no more than a second.
-        if ((error as NodeJS.ErrnoException).code === "EAGAIN" && tries++ < BUSY_TRIES_MAX) {
+        if ((error as NodeJS.ErrnoException).code === "EAGAIN" && tries++ < MAX_BUSY_TRIES) {
           Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BUSY_RETRY_MS);
           continue;
         }

@@ -4,20 +4,20 @@ import { FakeClock } from "@flotilla/testing";
 import { eventLoopCheck } from "./loop-check.ts";
 
 test("the event loop check fails after several consecutive delays, but not after a single pause", () => {
-  let now_ms = 0;
+  let nowMs = 0;
   const callbacks: (() => void)[] = [];
   const clock = new FakeClock();
   const check = eventLoopCheck({
-    now: () => now_ms,
-    monotonic: () => now_ms,
+    now: () => nowMs,
+    monotonic: () => nowMs,
     setTimeout: (fn, delay) => clock.setTimeout(fn, delay),
     setInterval(fn) {
       callbacks.push(fn);
       return { cancel() {} };
     },
   });
-  const tick = (after_ms: number) => {
-    now_ms += after_ms;
+  const tick = (afterMs: number) => {
+    nowMs += afterMs;
     for (const fn of callbacks) fn();
     return check.check();
   };

@@ -9,13 +9,13 @@ const LATE_TICKS = 3;
 
 /** A health check that fails while the event loop is repeatedly blocked for seconds. */
 export function eventLoopCheck(clock: Clock): HealthCheck {
-  let tick_ms = clock.monotonic();
+  let tickMs = clock.monotonic();
   let late: number[] = [];
   clock.setInterval(() => {
-    const now_ms = clock.monotonic();
-    const late_ms = now_ms - tick_ms - TICK_MS;
-    late = late_ms > LATE_MS ? [...late, late_ms].slice(-LATE_TICKS) : [];
-    tick_ms = now_ms;
+    const nowMs = clock.monotonic();
+    const lateMs = nowMs - tickMs - TICK_MS;
+    late = lateMs > LATE_MS ? [...late, lateMs].slice(-LATE_TICKS) : [];
+    tickMs = nowMs;
   }, TICK_MS);
   return {
     name: "event-loop",

@@ -29,7 +29,7 @@ export interface Component {
   /** Set if `stop` itself tells the user about the shutdown. Otherwise it is logged. */
   readonly reportsShutdown?: boolean;
   /** After this time in `stop`, the process exits with 1. Defaults to ten seconds. */
-  readonly shutdownTimeout_ms?: number;
+  readonly shutdownTimeoutMs?: number;
 }
 
 const COMMON = {
@@ -103,7 +103,7 @@ function stopOnSignal(component: Component, log: Logger): void {
     if (stopping) return;
     stopping = true;
     if (!component.reportsShutdown) log.info("stopping", { signal });
-    setTimeout(() => process.exit(1), component.shutdownTimeout_ms ?? SHUTDOWN_TIMEOUT_MS).unref();
+    setTimeout(() => process.exit(1), component.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS).unref();
     component.stop().then(
       () => process.exit(0),
       (error) => {

@@ -7,7 +7,7 @@ export const PROCESS_GONE_OR_FOREIGN = ["ENOENT", "ESRCH", "EACCES", "EPERM"];
 /** Identifies a process. The start time (proc(5): /proc/PID/stat field 22) guards against PID reuse. */
 export interface ProcessId {
   pid: number;
-  start_ticks: string;
+  startTicks: string;
 }
 
 export interface ProcStat extends ProcessId {
@@ -15,8 +15,8 @@ export interface ProcStat extends ProcessId {
   ppid: number;
   pgrp: number;
   session: number;
-  cpu_ticks: number;
-  rss_pages: number;
+  cpuTicks: number;
+  rssPages: number;
 }
 
 /** Parses /proc/PID/stat, whose command name may contain spaces and parentheses. Returns undefined if the line is malformed. */
@@ -32,9 +32,9 @@ export function parseStat(line: string): ProcStat | undefined {
     ppid: Number(rest[1]),
     pgrp: Number(rest[2]),
     session: Number(rest[3]),
-    cpu_ticks: Number(rest[11]) + Number(rest[12]),
-    start_ticks: rest[19],
-    rss_pages: Number(rest[21]),
+    cpuTicks: Number(rest[11]) + Number(rest[12]),
+    startTicks: rest[19],
+    rssPages: Number(rest[21]),
   };
 }
 
@@ -57,7 +57,7 @@ export function isAlive(id: ProcessId | undefined): boolean {
   try {
     const line = readFileSync(`/proc/${id.pid}/stat`, "utf8");
     const stat = parseStat(line);
-    if (stat === undefined || stat.start_ticks !== id.start_ticks) return false;
+    if (stat === undefined || stat.startTicks !== id.startTicks) return false;
     return stat.state !== "Z" && stat.state !== "X" && !waitsForReaper(id.pid, line);
   } catch (error) {
     return isOutOfFileDescriptors(error);
@@ -144,13 +144,13 @@ const TICK_MS = 10;
 const PAGE_BYTES = 4096;
 
 /** Returns the CPU time that a process has used since its start, and its resident memory. */
-export const usageOf = ({ cpu_ticks, rss_pages }: ProcStat): { cpu_ns: number; memory_bytes: number } => ({
-  cpu_ns: cpu_ticks * TICK_MS * 1e6,
-  memory_bytes: rss_pages * PAGE_BYTES,
+export const usageOf = ({ cpuTicks, rssPages }: ProcStat): { cpuNs: number; memoryBytes: number } => ({
+  cpuNs: cpuTicks * TICK_MS * 1e6,
+  memoryBytes: rssPages * PAGE_BYTES,
 });
 
-/** Returns a process's start time in Unix milliseconds, accurate to 10 ms. @param now_ms the current Unix time */
-export function startTime_ms({ start_ticks }: ProcessId, now_ms: number): number {
-  const up_ms = Number.parseFloat(readFileSync("/proc/uptime", "utf8")) * 1000;
-  return Math.round(now_ms - up_ms + Number(start_ticks) * TICK_MS);
+/** Returns a process's start time in Unix milliseconds, accurate to 10 ms. @param nowMs the current Unix time */
+export function startTimeMs({ startTicks }: ProcessId, nowMs: number): number {
+  const upMs = Number.parseFloat(readFileSync("/proc/uptime", "utf8")) * 1000;
+  return Math.round(nowMs - upMs + Number(startTicks) * TICK_MS);
 }

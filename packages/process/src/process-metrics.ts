@@ -29,8 +29,8 @@ export function registerProcessMetrics(registry: Registry): void {
       this.inc((user + system) / 1e6);
     },
   });
-  const started_s = Date.now() / 1000 - process.uptime();
-  gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.", () => started_s);
+  const startedSeconds = Date.now() / 1000 - process.uptime();
+  gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.", () => startedSeconds);
   gauge("process_resident_memory_bytes", "Resident memory size in bytes.", () => process.memoryUsage.rss());
   gauge("process_open_fds", "Number of open file descriptors.", () => readdirSync("/proc/self/fd").length);
   gauge("nodejs_heap_size_total_bytes", "Process heap size from Node.js in bytes.", () => process.memoryUsage().heapTotal);

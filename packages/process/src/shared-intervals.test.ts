@@ -7,12 +7,12 @@ import { SharedIntervals } from "./shared-intervals.ts";
 function start() {
   const clock = new FakeClock();
   const woken = { times: 0 };
-  const setTimeout = (run: () => void, delay_ms: number) =>
+  const setTimeout = (run: () => void, delayMs: number) =>
     clock.setTimeout(() => {
       woken.times++;
       run();
-    }, delay_ms);
-  return { clock, woken, intervals: new SharedIntervals({ now_ms: () => clock.monotonic(), setTimeout }) };
+    }, delayMs);
+  return { clock, woken, intervals: new SharedIntervals({ nowMs: () => clock.monotonic(), setTimeout }) };
 }
 
 test("intervals that start at different times share wakeups", () => {

@@ -3,7 +3,7 @@ import type { Random } from "@flotilla/base";
 
 /** A syscall for random bytes costs the same regardless of size. Small requests are served from this pool, each byte only once. */
 const pool = Buffer.alloc(4096);
-const POOLED_BYTES_MAX = 64;
+const MAX_POOLED_BYTES = 64;
 let used = pool.length;
 
 function pooled(size: number): Buffer {
@@ -20,5 +20,5 @@ function pooled(size: number): Buffer {
 
 export const systemRandom: Random = {
   next: () => pooled(6).readUIntBE(0, 6) / 2 ** 48,
-  bytes: (size) => (size <= POOLED_BYTES_MAX ? pooled(size) : randomBytes(size)),
+  bytes: (size) => (size <= MAX_POOLED_BYTES ? pooled(size) : randomBytes(size)),
 };

@@ -24,9 +24,9 @@ export function registerWorkQueueMetrics(registry: Registry) {
         adds.inc(labels);
         depth.inc(labels);
       },
-      taken(waited_seconds: number): void {
+      taken(waitedSeconds: number): void {
         depth.dec(labels);
-        waits.observe(labels, waited_seconds);
+        waits.observe(labels, waitedSeconds);
       },
       dropped: (count: number): void => depth.dec(labels, count),
       retried: (): void => retries.inc(labels),

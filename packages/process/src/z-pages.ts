@@ -15,14 +15,14 @@ export class ZPages {
   private readonly clock: Clock;
   private readonly component: string;
   private readonly flags: Readonly<Record<string, string>>;
-  private readonly started_ms: number;
+  private readonly startedMs: number;
 
   /** @param flags the values of all flags, as they would be written on the command line */
   constructor(clock: Clock, component: string, flags: Readonly<Record<string, string>>) {
     this.clock = clock;
     this.component = component;
     this.flags = flags;
-    this.started_ms = clock.now();
+    this.startedMs = clock.now();
   }
 
   /**
@@ -35,9 +35,9 @@ export class ZPages {
     if (path !== "/statusz") return undefined;
     const listed = [...new Set(paths.map((each) => each.split("/")[1] ?? ""))].filter((name) => !NOT_LISTED.has(name));
     const shown = listed.sort().map((name) => `/${name}`);
-    const uptimeSeconds = Math.floor((this.clock.now() - this.started_ms) / 1000);
+    const uptimeSeconds = Math.floor((this.clock.now() - this.startedMs) / 1000);
     return this.respond("Statusz", accept, () => this.statusText(uptimeSeconds, shown), {
-      startTime: rfc3339(this.started_ms),
+      startTime: rfc3339(this.startedMs),
       uptimeSeconds,
       goVersion: "", // as in /version: this is not a Go binary
       binaryVersion: GIT_VERSION.slice(1),
@@ -62,16 +62,16 @@ export class ZPages {
     return `\n${this.component} flags\n${WARNING}\n\n${lines.sort().join("")}`;
   }
 
-  private statusText(uptime_s: number, paths: readonly string[]): string {
-    const hours = Math.floor(uptime_s / 3600);
-    const minutes = Math.floor(uptime_s / 60) % 60;
-    const seconds = uptime_s % 60;
+  private statusText(uptimeSeconds: number, paths: readonly string[]): string {
+    const hours = Math.floor(uptimeSeconds / 3600);
+    const minutes = Math.floor(uptimeSeconds / 60) % 60;
+    const seconds = uptimeSeconds % 60;
     const two = (n: number) => String(n).padStart(2, "0");
     return `
 ${this.component} statusz
 ${WARNING}
 
-Started: ${new Date(this.started_ms).toUTCString()}
+Started: ${new Date(this.startedMs).toUTCString()}
 Up: ${hours} hr ${two(minutes)} min ${two(seconds)} sec
 Node version: ${process.version}
 Binary version: ${GIT_VERSION.slice(1)}

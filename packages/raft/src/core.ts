@@ -11,9 +11,9 @@ import type { Rules } from "./rules.ts";
 /** Settings that don't change while a node runs. Times are counted in ticks, whose length the caller decides. */
 export interface Settings {
   readonly id: NodeId;
-  readonly election_ticks: number;
-  readonly heartbeat_ticks: number;
-  readonly append_bytes_max: number;
+  readonly electionTicks: number;
+  readonly heartbeatTicks: number;
+  readonly maxAppendBytes: number;
   readonly flow: FlowLimits;
   readonly random: Random;
   readonly rules: Rules;
@@ -49,7 +49,7 @@ export interface LeaderRole {
 
 export interface Transfer {
   readonly to: NodeId;
-  waited_ticks: number;
+  waitedTicks: number;
   /** Proposals from followers that arrived during the transfer. They are appended if the transfer fails. */
   readonly held: Proposal[];
 }
@@ -72,17 +72,17 @@ export interface Core {
   afterPersist: Message[];
   reads: ReadState[];
   /** Ticks since the last message of the leader, the last campaign or the last quorum check. */
-  elapsed_ticks: number;
-  heartbeat_ticks: number;
+  elapsedTicks: number;
+  heartbeatTicks: number;
   /** The randomized election timeout, drawn from [election, 2 × election) on each reset (paper §5.2). */
-  timeout_ticks: number;
+  timeoutTicks: number;
   /** True if the leader's process is known to have exited, so that members needn't wait for the election timeout. */
   leaderSuspected: boolean;
   /**
    * For this many ticks the member neither votes nor campaigns, because a read lease that it confirmed before restarting may still be
    * valid.
    */
-  quiet_ticks: number;
+  quietTicks: number;
 }
 
 export function becomeFollower(core: Core, term: number, leader: NodeId): void {
@@ -101,10 +101,10 @@ export function setTerm(core: Core, term: number): void {
 }
 
 export function resetElection(core: Core): void {
-  core.elapsed_ticks = 0;
-  core.heartbeat_ticks = 0;
-  const { election_ticks, random } = core.settings;
-  core.timeout_ticks = election_ticks + randomInt(random, election_ticks);
+  core.elapsedTicks = 0;
+  core.heartbeatTicks = 0;
+  const { electionTicks, random } = core.settings;
+  core.timeoutTicks = electionTicks + randomInt(random, electionTicks);
 }
 
 /**
@@ -112,7 +112,7 @@ export function resetElection(core: Core): void {
  * neither may a member that still has to apply a committed membership change.
  */
 export function mayCampaign(core: Core): boolean {
-  return core.quiet_ticks === 0 && isVoter(core.conf, core.settings.id) && !core.log.hasUnappliedConf();
+  return core.quietTicks === 0 && isVoter(core.conf, core.settings.id) && !core.log.hasUnappliedConf();
 }
 
 /**
@@ -121,5 +121,5 @@ export function mayCampaign(core: Core): boolean {
  */
 export function inLease(core: Core): boolean {
   if (core.role.kind === "leader") return true;
-  return core.leader !== NONE && !core.leaderSuspected && core.elapsed_ticks < core.settings.election_ticks;
+  return core.leader !== NONE && !core.leaderSuspected && core.elapsedTicks < core.settings.electionTicks;
 }

@@ -27,7 +27,7 @@ export function stepFollower(core: Core, m: Message): void {
 /** Accepts the sender as the leader of this term and restarts the election timeout. */
 export function followLeader(core: Core, leader: number): void {
   if (core.role.kind !== "follower" || core.leader !== leader) becomeFollower(core, core.term, leader);
-  core.elapsed_ticks = 0;
+  core.elapsedTicks = 0;
   core.leaderSuspected = false;
 }
 

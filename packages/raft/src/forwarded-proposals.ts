@@ -4,7 +4,7 @@ import type { NodeId } from "./message.ts";
 /** How many ids below the highest one are remembered. Older ids count as duplicates. */
 const WINDOW = 4096;
 /** How many series of ids are remembered. A follower begins a new series each time it starts. */
-const SERIES_MAX = 64;
+const MAX_SERIES = 64;
 const SERIES_SIZE = 2 ** 32;
 
 /**
@@ -27,7 +27,7 @@ export class ForwardedProposals {
   private windowOf(name: string): { highest: number; seen: Set<number> } {
     const known = this.series.get(name);
     if (known) return known;
-    if (this.series.size >= SERIES_MAX) deleteOldest(this.series);
+    if (this.series.size >= MAX_SERIES) deleteOldest(this.series);
     const window = { highest: 0, seen: new Set<number>() };
     this.series.set(name, window);
     return window;

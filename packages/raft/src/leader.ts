@@ -18,7 +18,7 @@ export function becomeLeader(core: Core): void {
     kind: "leader",
     progress,
     reads: new ReadQueue(),
-    lease: core.settings.leaseReads ? new ReadLease(core.settings.rules.leaseTicks(core.settings.election_ticks)) : undefined,
+    lease: core.settings.leaseReads ? new ReadLease(core.settings.rules.leaseTicks(core.settings.electionTicks)) : undefined,
     forwarded: new ForwardedProposals(),
     // The log may contain a membership change that hasn't been applied, so no new one may be proposed before the whole log has
     // been applied.
@@ -153,10 +153,10 @@ function respondToRead(core: Core, { id, from, index }: { id: number; from: Node
 
 export function tickLeader(core: Core, role: LeaderRole): void {
   role.lease?.tick();
-  core.heartbeat_ticks++;
-  core.elapsed_ticks++;
-  if (core.elapsed_ticks >= core.settings.election_ticks) {
-    core.elapsed_ticks = 0;
+  core.heartbeatTicks++;
+  core.elapsedTicks++;
+  if (core.elapsedTicks >= core.settings.electionTicks) {
+    core.elapsedTicks = 0;
     // CheckQuorum: a leader that cannot reach a quorum steps down (dissertation §6.2). A removed leader doesn't, because it may be the only
     // member that knows its removal is committed, and the others might otherwise need its vote.
     if (!quorumActive(core, role) && isVoter(core.conf, core.settings.id)) {
@@ -164,9 +164,9 @@ export function tickLeader(core: Core, role: LeaderRole): void {
       return;
     }
   }
-  if (role.transfer && ++role.transfer.waited_ticks >= core.settings.election_ticks) abortTransfer(core, role);
-  if (core.heartbeat_ticks >= core.settings.heartbeat_ticks) {
-    core.heartbeat_ticks = 0;
+  if (role.transfer && ++role.transfer.waitedTicks >= core.settings.electionTicks) abortTransfer(core, role);
+  if (core.heartbeatTicks >= core.settings.heartbeatTicks) {
+    core.heartbeatTicks = 0;
     sendHeartbeats(core, role);
   }
 }

@@ -54,15 +54,15 @@ export class RaftLog {
     return this.entries[index - this.offset - 1]?.term;
   }
 
-  /** Returns entries from `from` up to `to`, as many as fit into `bytes_max`, but at least one if there is one. */
-  slice(from: number, bytes_max: number, to = this.lastIndex): Entry[] {
+  /** Returns entries from `from` up to `to`, as many as fit into `maxBytes`, but at least one if there is one. */
+  slice(from: number, maxBytes: number, to = this.lastIndex): Entry[] {
     assert(from > this.offset, `entries before ${this.offset} are compacted, ${from} was requested`);
     const out: Entry[] = [];
     let bytes = 0;
     for (let i = from; i <= to; i++) {
       const entry = this.entries[i - this.offset - 1]!;
       bytes += entry.data.length;
-      if (out.length > 0 && bytes > bytes_max) break;
+      if (out.length > 0 && bytes > maxBytes) break;
       out.push(entry);
     }
     return out;
@@ -140,9 +140,9 @@ export class RaftLog {
     return this.applied < Math.min(this.committed, this.persisted);
   }
 
-  takeApplicable(count_max: number): Entry[] {
+  takeApplicable(maxCount: number): Entry[] {
     const from = this.applied - this.offset;
-    const to = Math.min(this.committed, this.persisted, this.applied + count_max) - this.offset;
+    const to = Math.min(this.committed, this.persisted, this.applied + maxCount) - this.offset;
     this.applied = to + this.offset;
     return this.entries.slice(from, to);
   }

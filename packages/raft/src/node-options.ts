@@ -9,12 +9,12 @@ export interface NodeOptions {
   snapshot: SnapshotMeta;
   hardState?: HardState;
   entries?: readonly Entry[];
-  election_ticks?: number; // default 10
-  heartbeat_ticks?: number; // default 1
-  append_bytes_max?: number; // default 1 MiB
-  inflightMessages_max?: number; // default 256
-  inflight_bytes_max?: number; // default 16 MiB
-  applyPerReady_max?: number; // default 4096
+  electionTicks?: number; // default 10
+  heartbeatTicks?: number; // default 1
+  maxAppendBytes?: number; // default 1 MiB
+  maxInflightMessages?: number; // default 256
+  maxInflightBytes?: number; // default 16 MiB
+  maxApplyPerReady?: number; // default 4096
   /** A number below 2^20 that differs at each start of this member. By default it is chosen at random. */
   boot?: number;
   rules?: Partial<Rules>;

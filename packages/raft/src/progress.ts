@@ -5,7 +5,7 @@ export type ProgressState =
   /** The leader sends one append at a time, until it knows an index at which the logs agree. */
   | { kind: "probe"; waiting: boolean }
   /** The leader pipelines appends (dissertation §10.2.1), so `next` runs ahead of the responses. */
-  | { kind: "replicate"; inflight: Inflight[]; inflight_bytes: number }
+  | { kind: "replicate"; inflight: Inflight[]; inflightBytes: number }
   /** The follower needs entries that have been compacted. Nothing is sent until the snapshot at `index` has arrived or failed. */
   | { kind: "snapshot"; index: number };
 
@@ -15,8 +15,8 @@ interface Inflight {
 }
 
 export interface FlowLimits {
-  inflightMessages_max: number;
-  inflight_bytes_max: number;
+  maxInflightMessages: number;
+  maxInflightBytes: number;
 }
 
 /** The leader's view of one follower, reset after each election. Invariant: 0 <= match < next. */
@@ -39,7 +39,7 @@ export class Progress {
       case "probe":
         return this.sending.waiting;
       case "replicate":
-        return this.sending.inflight.length >= limits.inflightMessages_max || this.sending.inflight_bytes >= limits.inflight_bytes_max;
+        return this.sending.inflight.length >= limits.maxInflightMessages || this.sending.inflightBytes >= limits.maxInflightBytes;
       case "snapshot":
         return true;
     }
@@ -51,7 +51,7 @@ export class Progress {
       if (last < this.next) return;
       this.next = last + 1;
       this.sending.inflight.push({ last, bytes });
-      this.sending.inflight_bytes += bytes;
+      this.sending.inflightBytes += bytes;
     } else if (this.sending.kind === "probe") {
       this.sending.waiting = true;
     }
@@ -64,7 +64,7 @@ export class Progress {
       let done = 0;
       for (const { last, bytes } of inflight) {
         if (last > index) break;
-        this.sending.inflight_bytes -= bytes;
+        this.sending.inflightBytes -= bytes;
         done++;
       }
       if (done > 0) inflight.splice(0, done);
@@ -89,7 +89,7 @@ export class Progress {
     if (this.sending.kind === "probe") this.sending.waiting = false;
     if (this.sending.kind !== "replicate") return;
     const first = this.sending.inflight.shift();
-    if (first) this.sending.inflight_bytes -= first.bytes;
+    if (first) this.sending.inflightBytes -= first.bytes;
   }
 
   /**
@@ -127,7 +127,7 @@ export class Progress {
   }
 
   private replicate(): void {
-    this.sending = { kind: "replicate", inflight: [], inflight_bytes: 0 };
+    this.sending = { kind: "replicate", inflight: [], inflightBytes: 0 };
     this.next = this.match + 1;
   }
 

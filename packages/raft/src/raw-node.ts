@@ -23,7 +23,7 @@ export type Proposed = "appended" | "forwarded" | "no-leader" | "busy";
  */
 export class RawNode {
   private readonly core: Core;
-  private readonly applyPerReady_max: number;
+  private readonly maxApplyPerReady: number;
   private lastHardState: HardState;
   private pendingSnapshot: SnapshotMeta | undefined;
   private token = 0;
@@ -33,18 +33,18 @@ export class RawNode {
 
   constructor(options: NodeOptions) {
     const { snapshot, hardState = { term: snapshot.term, vote: NONE, commit: snapshot.index } } = options;
-    const election_ticks = options.election_ticks ?? 10;
-    this.applyPerReady_max = options.applyPerReady_max ?? 4096;
+    const electionTicks = options.electionTicks ?? 10;
+    this.maxApplyPerReady = options.maxApplyPerReady ?? 4096;
     this.lastHardState = hardState;
     this.forwarded = new ForwardedIds(options.boot, options.random);
     this.core = {
       settings: {
         id: options.id,
         random: options.random,
-        election_ticks,
-        heartbeat_ticks: options.heartbeat_ticks ?? 1,
-        append_bytes_max: options.append_bytes_max ?? 1 << 20,
-        flow: { inflightMessages_max: options.inflightMessages_max ?? 256, inflight_bytes_max: options.inflight_bytes_max ?? 16 << 20 },
+        electionTicks,
+        heartbeatTicks: options.heartbeatTicks ?? 1,
+        maxAppendBytes: options.maxAppendBytes ?? 1 << 20,
+        flow: { maxInflightMessages: options.maxInflightMessages ?? 256, maxInflightBytes: options.maxInflightBytes ?? 16 << 20 },
         rules: { ...RULES, ...options.rules },
         leaseReads: options.leaseReads ?? false,
       },
@@ -57,11 +57,11 @@ export class RawNode {
       messages: [],
       afterPersist: [],
       reads: [],
-      elapsed_ticks: 0,
-      heartbeat_ticks: 0,
-      timeout_ticks: 0,
+      elapsedTicks: 0,
+      heartbeatTicks: 0,
+      timeoutTicks: 0,
       leaderSuspected: false,
-      quiet_ticks: options.leaseReads ? (options.election_ticks ?? 10) : 0,
+      quietTicks: options.leaseReads ? (options.electionTicks ?? 10) : 0,
     };
     becomeFollower(this.core, hardState.term, NONE);
   }
@@ -70,9 +70,9 @@ export class RawNode {
   tick(): void {
     const { core } = this;
     if (core.role.kind === "leader") return tickLeader(core, core.role);
-    core.elapsed_ticks++;
-    if (core.quiet_ticks > 0) core.quiet_ticks--;
-    if (core.elapsed_ticks >= core.timeout_ticks) this.campaign();
+    core.elapsedTicks++;
+    if (core.quietTicks > 0) core.quietTicks--;
+    if (core.elapsedTicks >= core.timeoutTicks) this.campaign();
   }
 
   /** Handles a message from another member. Messages may be lost, duplicated or reordered. */
@@ -143,7 +143,7 @@ export class RawNode {
     // need its vote: it may be a new voter that hasn't received the log yet.
     if (mayCampaign(core)) campaign(core, "pre-vote", false);
     else if (core.leader !== NONE) becomeFollower(core, core.term, NONE);
-    else core.elapsed_ticks = 0;
+    else core.elapsedTicks = 0;
   }
 
   /**
@@ -210,7 +210,7 @@ export class RawNode {
         (hardState && (hardState.term !== before.term || hardState.vote !== before.vote)) === true,
       messages: core.messages,
       afterPersist: core.afterPersist.filter((m) => m.to !== id),
-      committed: snapshot ? [] : core.log.takeApplicable(this.applyPerReady_max),
+      committed: snapshot ? [] : core.log.takeApplicable(this.maxApplyPerReady),
       reads: core.reads,
     };
     const self = core.afterPersist.filter((m) => m.to === id);
@@ -283,8 +283,8 @@ export class RawNode {
     return this.core.role.kind;
   }
 
-  /** The election timer. A member that isn't the leader campaigns when `elapsed_ticks` reaches `timeout_ticks`. */
-  get electionTimer(): Readonly<Pick<Core, "elapsed_ticks" | "timeout_ticks">> {
+  /** The election timer. A member that isn't the leader campaigns when `elapsedTicks` reaches `timeoutTicks`. */
+  get electionTimer(): Readonly<Pick<Core, "elapsedTicks" | "timeoutTicks">> {
     return this.core;
   }
 

@@ -13,41 +13,41 @@
  * - A leader that has started a leadership transfer stops using its lease.
  */
 export class ReadLease {
-  private readonly length_ticks: number;
-  private now_ticks = 0;
-  private until_ticks = 0;
+  private readonly lengthTicks: number;
+  private nowTicks = 0;
+  private untilTicks = 0;
   /** Rounds of heartbeats that may still be confirmed, with the time at which each was sent. */
-  private sent: { round: number; at_ticks: number }[] = [];
+  private sent: { round: number; atTicks: number }[] = [];
 
-  constructor(length_ticks: number) {
-    this.length_ticks = length_ticks;
+  constructor(lengthTicks: number) {
+    this.lengthTicks = lengthTicks;
   }
 
   get holds(): boolean {
-    return this.now_ticks < this.until_ticks;
+    return this.nowTicks < this.untilTicks;
   }
 
   tick(): void {
-    this.now_ticks++;
-    while (this.sent[0] && this.sent[0].at_ticks + this.length_ticks <= this.now_ticks) this.sent.shift();
+    this.nowTicks++;
+    while (this.sent[0] && this.sent[0].atTicks + this.lengthTicks <= this.nowTicks) this.sent.shift();
   }
 
   /** Called when the heartbeats of this round are sent. */
   sending(round: number): void {
-    this.sent.push({ round, at_ticks: this.now_ticks });
+    this.sent.push({ round, atTicks: this.nowTicks });
   }
 
   /** Called when a quorum has acknowledged this round. */
   confirmed(round: number): void {
     for (let oldest = this.sent[0]; oldest && oldest.round <= round; oldest = this.sent[0]) {
       this.sent.shift();
-      this.until_ticks = oldest.at_ticks + this.length_ticks;
+      this.untilTicks = oldest.atTicks + this.lengthTicks;
     }
   }
 
   /** Invalidates the lease, because its assumptions no longer hold. Reads need a new confirmation. */
   drop(): void {
-    this.until_ticks = 0;
+    this.untilTicks = 0;
     this.sent = [];
   }
 }

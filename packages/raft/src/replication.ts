@@ -19,7 +19,7 @@ export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty
     const prevIndex = progress.next - 1;
     const prevTerm = log.termAt(prevIndex);
     if (prevTerm === undefined) return sendSnapshot(core, to, progress);
-    const entries = progress.next <= log.lastIndex ? log.slice(progress.next, settings.append_bytes_max) : [];
+    const entries = progress.next <= log.lastIndex ? log.slice(progress.next, settings.maxAppendBytes) : [];
     if (entries.length === 0 && !(first && evenEmpty)) return;
     core.messages.push({
       type: "append",

@@ -23,7 +23,7 @@ export interface Rules {
    */
   mayServeReads(committedTerm: number | undefined, currentTerm: number): boolean;
   /** Returns the lease duration, counted from the heartbeat that a quorum has acknowledged (dissertation §6.4.1). */
-  leaseTicks(election_ticks: number): number;
+  leaseTicks(electionTicks: number): number;
 }
 
 export interface LogEnd {
@@ -41,5 +41,5 @@ export const RULES: Rules = {
   mayCommit: (entryTerm, currentTerm) => entryTerm === currentTerm,
   mayServeReads: (committedTerm, currentTerm) => committedTerm === currentTerm,
   // One tick is subtracted, because both sides count whole ticks, and the first one may be shorter.
-  leaseTicks: (election_ticks) => Math.floor(election_ticks * (1 - CLOCK_DRIFT)) - 1,
+  leaseTicks: (electionTicks) => Math.floor(electionTicks * (1 - CLOCK_DRIFT)) - 1,
 };

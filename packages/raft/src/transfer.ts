@@ -11,7 +11,7 @@ export function startTransfer(core: Core, role: LeaderRole, to: NodeId): boolean
   if (role.transfer) return role.transfer.to === to;
   // The successor may be elected before any timeout, so the lease no longer guarantees that there is only one leader.
   role.lease = undefined;
-  role.transfer = { to, waited_ticks: 0, held: [] };
+  role.transfer = { to, waitedTicks: 0, held: [] };
   maybeSendTimeoutNow(core, role, to);
   const progress = role.progress.get(to);
   if (progress && progress.match < core.log.lastIndex) sendAppend(core, to, progress, false);

@@ -4,7 +4,7 @@ import { NONE, type VoteRequest } from "./message.ts";
 /** Handles RequestVote and PreVote. The rules are the same in every role (paper §5.2, §5.4.1, dissertation §9.6, §4.2.3). */
 export function handleVoteRequest(core: Core, m: VoteRequest): void {
   const { id, rules } = core.settings;
-  if (core.quiet_ticks > 0) return;
+  if (core.quietTicks > 0) return;
   if (m.term > core.term && inLease(core) && !m.transfer) return;
   const replyType = m.type === "vote" ? "vote-reply" : "pre-vote-reply";
   if (m.term < core.term) {
@@ -18,7 +18,7 @@ export function handleVoteRequest(core: Core, m: VoteRequest): void {
   const granted = free && rules.isUpToDate(m, core.log);
   if (granted && m.type === "vote") {
     core.vote = m.from;
-    core.elapsed_ticks = 0;
+    core.elapsedTicks = 0;
   }
   // A granted pre-vote echoes the request's term, and a rejection carries this member's own term.
   core.afterPersist.push({ type: replyType, from: id, to: m.from, term: granted ? m.term : core.term, granted });

@@ -11,7 +11,7 @@ export interface KeyLine {
   /** The lease's ID in decimal, or "0". */
   lease: string;
   /** The time that the lease has left. 0 without a lease. */
-  ttl_s: number;
+  ttlSeconds: number;
 }
 
 const NEWLINE = 0x0a;
@@ -41,11 +41,19 @@ export function parseKeyLines(data: Buffer): KeyLine[] {
 
 function parseLine(text: string): KeyLine | undefined {
   try {
-    const { key, value, createRevision, modRevision, version, lease, ttl_s } = JSON.parse(text) ?? {};
+    const { key, value, createRevision, modRevision, version, lease, ttlSeconds } = JSON.parse(text) ?? {};
     const hasStrings = [key, value, lease].every((each) => typeof each === "string") && key !== "" && /^(0|-?[1-9]\d{0,18})$/.test(lease);
-    const hasNumbers = [createRevision, modRevision, version, ttl_s + 1].every((each) => Number.isSafeInteger(each) && each > 0);
+    const hasNumbers = [createRevision, modRevision, version, ttlSeconds + 1].every((each) => Number.isSafeInteger(each) && each > 0);
     if (!hasStrings || !hasNumbers || createRevision > modRevision) return undefined;
-    return { key: Buffer.from(key, "base64"), value: Buffer.from(value, "base64"), createRevision, modRevision, version, lease, ttl_s };
+    return {
+      key: Buffer.from(key, "base64"),
+      value: Buffer.from(value, "base64"),
+      createRevision,
+      modRevision,
+      version,
+      lease,
+      ttlSeconds,
+    };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     return undefined;

@@ -9,7 +9,7 @@ import { decodeHuffman } from "./http2/huffman.ts";
 import { Deframer, frame } from "./message-frames.ts";
 import { Preface } from "./server/preface.ts";
 
-const MESSAGE_BYTES_MAX = 1000;
+const MAX_MESSAGE_BYTES = 1000;
 
 /** Delivers the bytes in chunks, as a socket might. */
 function inChunks(bytes: Buffer, cuts: readonly number[], push: (chunk: Buffer) => void): void {
@@ -26,7 +26,7 @@ test("messages are reassembled regardless of how the stream is split", () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 6 }), cuts, (messages, at) => {
       const got: Buffer[] = [];
-      const deframer = new Deframer(MESSAGE_BYTES_MAX);
+      const deframer = new Deframer(MAX_MESSAGE_BYTES);
       inChunks(Buffer.concat(messages.map((m) => frame(m))), at, (chunk) => deframer.push(chunk, (m) => got.push(Buffer.from(m))));
       assert.deepEqual(
         got.map((m) => m.toString("hex")),
@@ -40,9 +40,9 @@ test("a broken stream causes an error, and an incomplete message never exceeds t
   const good = Buffer.concat([frame(Buffer.from("one")), frame(Buffer.alloc(300, 7))]);
   fc.assert(
     fc.property(damaged([good]), cuts, (bytes, at) => {
-      const deframer = new Deframer(MESSAGE_BYTES_MAX);
+      const deframer = new Deframer(MAX_MESSAGE_BYTES);
       try {
-        inChunks(bytes, at, (chunk) => deframer.push(chunk, (m) => assert.ok(m.length <= MESSAGE_BYTES_MAX)));
+        inChunks(bytes, at, (chunk) => deframer.push(chunk, (m) => assert.ok(m.length <= MAX_MESSAGE_BYTES)));
       } catch (error) {
         assert.equal((error as Error).name, "RpcError");
       }
@@ -50,7 +50,7 @@ test("a broken stream causes an error, and an incomplete message never exceeds t
   );
 });
 
-const FRAME_BYTES_MAX = 16_384;
+const MAX_FRAME_BYTES = 16_384;
 const request = Buffer.concat([
   Buffer.from(PREFACE),
   frameOf(FRAME.settings, 0, 0, Buffer.alloc(6)),
@@ -63,8 +63,8 @@ const request = Buffer.concat([
 function readFrames(bytes: Buffer, at: readonly number[]): string[] {
   const got: string[] = [];
   const preface = new Preface();
-  const reader = new FrameReader(FRAME_BYTES_MAX, (...frame) => {
-    assert.ok(frame[3].length <= FRAME_BYTES_MAX);
+  const reader = new FrameReader(MAX_FRAME_BYTES, (...frame) => {
+    assert.ok(frame[3].length <= MAX_FRAME_BYTES);
     got.push(frame.map((part) => (typeof part === "number" ? part : part.toString("hex"))).join(" "));
   });
   inChunks(bytes, at, (chunk) => reader.read(preface.complete ? chunk : preface.strip(chunk)));
@@ -99,16 +99,16 @@ test("broken HTTP/2 frames cause an error, regardless of how the stream is split
 test("broken header blocks cause an error, and a few bytes never become megabytes", () => {
   // RFC 7541, C.4.1: a request with Huffman coding.
   const good = Buffer.from("828684418cf1e3c2e5f23a6ba0ab90f4ff", "hex");
-  for (const table_bytes_max of [4096, 0]) {
-    const decoder = () => new HpackDecoder({ table_bytes_max, headers_bytes_max: 64 << 10 });
+  for (const maxTableBytes of [4096, 0]) {
+    const decoder = () => new HpackDecoder({ maxTableBytes, maxHeadersBytes: 64 << 10 });
     assert.equal(decoder().decode(good)[":authority"], "www.example.com");
     // The table has 4,096 bytes, so each byte of a block can stand for at most that much, and the total is limited as well.
-    fuzz((bytes) => decoder().decode(bytes), [good], { errors: ["ConnectionError"], growth_max: 4200 });
+    fuzz((bytes) => decoder().decode(bytes), [good], { errors: ["ConnectionError"], maxGrowth: 4200 });
   }
 });
 
 test("broken Huffman strings cause no crash, and never have more characters than codes", () => {
   const good = Buffer.from("f1e3c2e5f23a6ba0ab90f4ff", "hex");
   assert.equal(decodeHuffman(good, 0, good.length), "www.example.com");
-  fuzz((bytes) => decodeHuffman(bytes, 0, bytes.length), [good], { errors: [], growth_max: 2 });
+  fuzz((bytes) => decodeHuffman(bytes, 0, bytes.length), [good], { errors: [], maxGrowth: 2 });
 });

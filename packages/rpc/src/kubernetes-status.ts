@@ -4,7 +4,7 @@ import { RpcError } from "./rpc-error.ts";
 /** The trailing metadata that carries the Kubernetes Status of a failed call as JSON. */
 const STATUS_METADATA_KEY = "kubernetes-status-bin";
 /** A longer Status is sent without its details, since receivers refuse header blocks of more than about 8 KiB. */
-const STATUS_BYTES_MAX = 6 * 1024;
+const MAX_STATUS_BYTES = 6 * 1024;
 
 /** The fields of metav1.Status that this package uses. */
 export interface StatusLike {
@@ -16,8 +16,8 @@ export interface StatusLike {
 /** Returns the error for a gRPC call that fails with a Kubernetes Status. */
 export function apiErrorToGrpc(status: StatusLike): RpcError {
   let body = Buffer.from(JSON.stringify(status));
-  if (body.length > STATUS_BYTES_MAX) {
-    body = Buffer.from(JSON.stringify({ ...status, message: status.message?.slice(0, STATUS_BYTES_MAX / 4), details: undefined }));
+  if (body.length > MAX_STATUS_BYTES) {
+    body = Buffer.from(JSON.stringify({ ...status, message: status.message?.slice(0, MAX_STATUS_BYTES / 4), details: undefined }));
   }
   const metadata = { [STATUS_METADATA_KEY]: body.toString("base64") };
   return new RpcError(grpcCodeOfHttp(status.code), (status.message ?? "").slice(0, 512), metadata);

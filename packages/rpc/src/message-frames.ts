@@ -33,36 +33,36 @@ function wholeMessage(chunk: Buffer): Buffer | undefined {
  */
 export class Deframer {
   private header: Buffer | undefined;
-  private header_bytes = 0;
+  private headerBytes = 0;
   /** The message that is being received. */
   private message: Buffer | undefined;
-  private message_bytes = 0;
+  private messageBytes = 0;
   private filled = 0;
-  private readonly message_bytes_max: number;
+  private readonly maxMessageBytes: number;
 
-  constructor(message_bytes_max: number) {
-    this.message_bytes_max = message_bytes_max;
+  constructor(maxMessageBytes: number) {
+    this.maxMessageBytes = maxMessageBytes;
   }
 
   /** True if no message is incomplete. */
   get empty(): boolean {
-    return this.header_bytes === 0 && !this.message;
+    return this.headerBytes === 0 && !this.message;
   }
 
   /** The length of the incomplete message, or 0 if there is none or its header is incomplete. */
-  get announced_bytes(): number {
-    return this.message ? this.message_bytes : 0;
+  get announcedBytes(): number {
+    return this.message ? this.messageBytes : 0;
   }
 
   /** The memory that the incomplete message takes. */
-  get held_bytes(): number {
+  get heldBytes(): number {
     return this.message?.length ?? 0;
   }
 
   /** Frees the incomplete message. Nothing may be pushed afterwards. */
   discard(): void {
     this.message = undefined;
-    this.header_bytes = 0;
+    this.headerBytes = 0;
   }
 
   /**
@@ -70,23 +70,23 @@ export class Deframer {
    * @throws RpcError if a message is compressed or too large
    */
   push(chunk: Buffer, onMessage: (message: Buffer) => void): void {
-    const complete = this.empty && chunk.length - FRAME_HEADER_BYTES <= this.message_bytes_max ? wholeMessage(chunk) : undefined;
+    const complete = this.empty && chunk.length - FRAME_HEADER_BYTES <= this.maxMessageBytes ? wholeMessage(chunk) : undefined;
     if (complete) return onMessage(complete);
     this.header ??= Buffer.alloc(FRAME_HEADER_BYTES);
     for (let at = 0; at < chunk.length; ) {
       if (!this.message) {
-        const taken = chunk.copy(this.header, this.header_bytes, at);
-        this.header_bytes += taken;
+        const taken = chunk.copy(this.header, this.headerBytes, at);
+        this.headerBytes += taken;
         at += taken;
-        if (this.header_bytes < FRAME_HEADER_BYTES) return;
+        if (this.headerBytes < FRAME_HEADER_BYTES) return;
         this.message = this.begin(this.header);
       }
-      const needed = Math.min(this.message_bytes, this.filled + chunk.length - at);
+      const needed = Math.min(this.messageBytes, this.filled + chunk.length - at);
       if (needed > this.message.length) this.message = this.grow(this.message, needed);
       const taken = chunk.copy(this.message, this.filled, at);
       this.filled += taken;
       at += taken;
-      if (this.filled < this.message_bytes) return;
+      if (this.filled < this.messageBytes) return;
       const { message } = this;
       this.message = undefined;
       onMessage(message);
@@ -94,7 +94,7 @@ export class Deframer {
   }
 
   private grow(message: Buffer, needed: number): Buffer {
-    const larger = Buffer.allocUnsafe(Math.min(this.message_bytes, Math.max(needed, message.length * GROWTH)));
+    const larger = Buffer.allocUnsafe(Math.min(this.messageBytes, Math.max(needed, message.length * GROWTH)));
     message.copy(larger, 0, 0, this.filled);
     return larger;
   }
@@ -104,14 +104,14 @@ export class Deframer {
    * @throws RpcError if the message is compressed or too large
    */
   private begin(header: Buffer): Buffer {
-    this.header_bytes = 0;
+    this.headerBytes = 0;
     this.filled = 0;
     if (header[0] !== 0) throw new RpcError(Code.UNIMPLEMENTED, "grpc: Decompressor is not installed for grpc-encoding");
     const length = header.readUInt32BE(1);
-    if (length > this.message_bytes_max) {
-      throw new RpcError(Code.RESOURCE_EXHAUSTED, `grpc: received message larger than max (${length} vs. ${this.message_bytes_max})`);
+    if (length > this.maxMessageBytes) {
+      throw new RpcError(Code.RESOURCE_EXHAUSTED, `grpc: received message larger than max (${length} vs. ${this.maxMessageBytes})`);
     }
-    this.message_bytes = length;
+    this.messageBytes = length;
     return Buffer.allocUnsafe(Math.min(length, INITIAL_BYTES));
   }
 }

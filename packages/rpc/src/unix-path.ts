@@ -2,7 +2,7 @@ import { close, openSync } from "node:fs";
 import { basename, dirname } from "node:path";
 
 /** The longest path that Linux accepts for a unix socket, in bytes (unix(7)). */
-const BYTES_MAX = 107;
+const MAX_BYTES = 107;
 
 /**
  * Returns a path to the same unix socket that fits the kernel's length limit. Drivers create their sockets deep inside a node's directory.
@@ -10,7 +10,7 @@ const BYTES_MAX = 107;
  */
 export function shortPath(path: string): { path: string; release(): void } {
   const unchanged = { path, release() {} };
-  if (Buffer.byteLength(path) <= BYTES_MAX) return unchanged;
+  if (Buffer.byteLength(path) <= MAX_BYTES) return unchanged;
   try {
     const dirFd = openSync(dirname(path), "r");
     let open = true;

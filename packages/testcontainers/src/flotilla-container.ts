@@ -4,7 +4,7 @@ import { StartedFlotillaContainer } from "./started-container.ts";
 const IMAGE = "flotilla/node:dev";
 /** The container ports of the API server and the dashboard. */
 const PORTS = [6443, 7069];
-const START_MS_MAX = 180_000;
+const MAX_START_MS = 180_000;
 /** The log line that signals that all nodes are Ready and DNS is serving. */
 export const IS_UP = /Cluster ".*" is up after/;
 
@@ -22,7 +22,7 @@ export class FlotillaContainer extends GenericContainer {
     this.withSecurityOpt("apparmor=unconfined", "seccomp=unconfined", "label=disable");
     this.hostConfig.DeviceCgroupRules = ["c 10:200 rwm"]; // /dev/net/tun
     this.withWaitStrategy(Wait.forLogMessage(IS_UP));
-    this.withStartupTimeout(START_MS_MAX);
+    this.withStartupTimeout(MAX_START_MS);
   }
 
   /** With three, the cluster tolerates the failure of one. */

@@ -4,7 +4,7 @@ import { reachableHost } from "./reachable.ts";
 
 export interface CutOptions {
   /** How long the partition lasts, unless it is healed earlier. The default is 60 seconds. */
-  readonly for_s?: number;
+  readonly forSeconds?: number;
   /** If true, only packets from the first node to the second are dropped. */
   readonly oneWay?: boolean;
 }
@@ -54,8 +54,8 @@ export class StartedFlotillaContainer extends AbstractStartedContainer {
   }
 
   /** Partitions two nodes from each other. */
-  async cut(from: string, to: string, { for_s = 60, oneWay = false }: CutOptions = {}): Promise<Fault> {
-    const command = ["chaos", "inject", "cut", from, to, `--for=${for_s}s`, ...(oneWay ? ["--one-way"] : [])];
+  async cut(from: string, to: string, { forSeconds = 60, oneWay = false }: CutOptions = {}): Promise<Fault> {
+    const command = ["chaos", "inject", "cut", from, to, `--for=${forSeconds}s`, ...(oneWay ? ["--one-way"] : [])];
     const { id } = JSON.parse(await this.flotilla(...command, "-o", "json")) as { id: string };
     return { id, heal: async () => void (await this.flotilla("chaos", "stop", id)) };
   }

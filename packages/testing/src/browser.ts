@@ -21,7 +21,7 @@ export function launchBrowser(executablePath = existsSync(HEADLESS_SHELL) ? HEAD
   });
 }
 
-const LOAD_ATTEMPTS_MAX = 5;
+const MAX_LOAD_ATTEMPTS = 5;
 const NETWORK_CHANGED = "net::ERR_NETWORK_CHANGED";
 
 /** Appends the page's console messages to a list, except those about requests that `loadPage` repeats. */
@@ -36,7 +36,7 @@ export function collectConsole(page: Page, messages: string[]): void {
  * that don't have a connection yet, even those to loopback. The page is then loaded again. Other failures are not retried.
  */
 export async function loadPage(page: Page, url: string): Promise<void> {
-  for (let attempt = 1; attempt <= LOAD_ATTEMPTS_MAX; attempt++) {
+  for (let attempt = 1; attempt <= MAX_LOAD_ATTEMPTS; attempt++) {
     let isInterrupted = false;
     const onFailure = (request: Request) => (isInterrupted ||= request.failure()?.errorText === NETWORK_CHANGED);
     page.on("requestfailed", onFailure);
@@ -50,7 +50,7 @@ export async function loadPage(page: Page, url: string): Promise<void> {
     if (!isInterrupted) return;
     await page.goto("about:blank"); // navigating to the same URL with a fragment would load nothing
   }
-  throw new Error(`the host's network changed during each of ${LOAD_ATTEMPTS_MAX} attempts to load ${url}`);
+  throw new Error(`the host's network changed during each of ${MAX_LOAD_ATTEMPTS} attempts to load ${url}`);
 }
 
 /**

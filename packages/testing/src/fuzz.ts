@@ -4,7 +4,7 @@ import fc from "fast-check";
 /** How many inputs are tried by default. */
 const RUNS = 1500;
 /** The time limit per input, with headroom for busy hosts. */
-const INPUT_MS_MAX = 2000;
+const MAX_INPUT_MS = 2000;
 
 /**
  * Generates bytes as an attacker or a broken disk might produce them: random ones, or valid ones of which parts are changed, cut
@@ -43,7 +43,7 @@ export interface Fuzzed {
   /** The names of errors that the function may throw. Any other error counts as a crash. */
   readonly errors: readonly string[];
   /** How large the result may be in relation to the input. */
-  readonly growth_max?: number;
+  readonly maxGrowth?: number;
   /** How many inputs to try. */
   readonly runs?: number;
 }
@@ -52,18 +52,18 @@ export interface Fuzzed {
  * Checks that a function handles every input in time: it must return a value whose size is in proportion to the input, or throw
  * one of the allowed errors.
  */
-export function fuzz(read: (bytes: Buffer) => unknown, valid: readonly Buffer[], { errors, growth_max = 200, runs = RUNS }: Fuzzed): void {
+export function fuzz(read: (bytes: Buffer) => unknown, valid: readonly Buffer[], { errors, maxGrowth = 200, runs = RUNS }: Fuzzed): void {
   for (const bytes of valid) read(bytes);
   fc.assert(
     fc.property(damaged(valid), (bytes) => {
       const from = performance.now();
       try {
         const size = sizeOf(read(bytes));
-        assert.ok(size <= (bytes.length + 20) * growth_max, `${bytes.length} bytes became ${size}`);
+        assert.ok(size <= (bytes.length + 20) * maxGrowth, `${bytes.length} bytes became ${size}`);
       } catch (error) {
         assert.ok(errors.includes((error as Error).name), `${(error as Error).stack}`);
       }
-      assert.ok(performance.now() - from < INPUT_MS_MAX, "it takes too long");
+      assert.ok(performance.now() - from < MAX_INPUT_MS, "it takes too long");
     }),
     { numRuns: runs },
   );

@@ -7,25 +7,25 @@ const MIN_TIMEOUT_MS = 180_000;
 const LONG_PAUSE_MS = 1000;
 
 /**
- * Retries `attempt` until it neither throws nor returns false, and returns its result. The backoff grows from 5 ms to `pause_ms`. After a
+ * Retries `attempt` until it neither throws nor returns false, and returns its result. The backoff grows from 5 ms to `pauseMs`. After a
  * slow attempt, such as a kubectl call, it is twice the attempt's duration, so that polling doesn't starve the system under test.
- * @param limit_ms the timeout. Values below three minutes have no effect.
+ * @param limitMs the timeout. Values below three minutes have no effect.
  * @throws the last attempt's error on timeout
  */
-export async function until<T>(attempt: () => T | Promise<T>, limit_ms = MIN_TIMEOUT_MS, pause_ms = 250): Promise<T> {
-  const timeout_ms = Math.max(limit_ms, MIN_TIMEOUT_MS);
-  const end = performance.now() + timeout_ms;
-  for (let next_ms = 5; ; next_ms = Math.min(next_ms * 1.5, pause_ms)) {
+export async function until<T>(attempt: () => T | Promise<T>, limitMs = MIN_TIMEOUT_MS, pauseMs = 250): Promise<T> {
+  const timeoutMs = Math.max(limitMs, MIN_TIMEOUT_MS);
+  const end = performance.now() + timeoutMs;
+  for (let nextMs = 5; ; nextMs = Math.min(nextMs * 1.5, pauseMs)) {
     const began = performance.now();
     try {
       const result = await attempt();
       if (result !== false) return result;
-      if (performance.now() > end) throw new Error(`still false after ${timeout_ms / 1000} s: ${attempt}`);
+      if (performance.now() > end) throw new Error(`still false after ${timeoutMs / 1000} s: ${attempt}`);
     } catch (error) {
       if (performance.now() > end) throw error;
     }
-    const slow_ms = Math.min(2 * (performance.now() - began), LONG_PAUSE_MS);
-    await new Promise((resolve) => setTimeout(resolve, Math.max(next_ms, slow_ms)));
+    const slowMs = Math.min(2 * (performance.now() - began), LONG_PAUSE_MS);
+    await new Promise((resolve) => setTimeout(resolve, Math.max(nextMs, slowMs)));
   }
 }
 
@@ -37,11 +37,11 @@ export async function until<T>(attempt: () => T | Promise<T>, limit_ms = MIN_TIM
 export async function eventually<T>(
   what: string,
   condition: () => T | Promise<T>,
-  limit_ms?: number,
-  pause_ms?: number,
+  limitMs?: number,
+  pauseMs?: number,
 ): Promise<Exclude<NonNullable<T>, false>> {
   try {
-    return (await until(async () => (await condition()) || false, limit_ms, pause_ms)) as Exclude<NonNullable<T>, false>;
+    return (await until(async () => (await condition()) || false, limitMs, pauseMs)) as Exclude<NonNullable<T>, false>;
   } catch (error) {
     throw new Error(`${what}: did not happen; last: ${(error as Error).message}`, { cause: error });
   }

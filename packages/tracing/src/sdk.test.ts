@@ -5,12 +5,12 @@ import { FakeClock } from "@flotilla/testing";
 import { SpanStatusCode } from "@opentelemetry/api";
 import { type ExportResult, ExportResultCode } from "@opentelemetry/core";
 import type { ReadableSpan } from "@opentelemetry/sdk-trace";
-import { createTracer, QUEUE_SPANS_MAX } from "./sdk.ts";
+import { createTracer, MAX_QUEUE_SPANS } from "./sdk.ts";
 import { MILLION } from "./settings.ts";
 
 const TRACE = "4bf92f3577b34da6a3ce929d0e0e4737";
 const SAMPLED = `00-${TRACE}-00f067aa0ba902b7-01`;
-const BATCH_SPANS_MAX = 512;
+const MAX_BATCH_SPANS = 512;
 
 function setUp(
   samplingRatePerMillion: number,
@@ -76,11 +76,11 @@ test("work that outlives its span leaves the trace after a second", async () => 
 test("while the collector hangs, spans beyond the queue are dropped, and its failure is logged once", async () => {
   const hanging: ((result: ExportResult) => void)[] = [];
   const { tracer, clock, spans, warnings } = setUp(MILLION, (done) => void hanging.push(done));
-  for (let i = 0; i < 2 * QUEUE_SPANS_MAX; i++) tracer.start("request").end();
+  for (let i = 0; i < 2 * MAX_QUEUE_SPANS; i++) tracer.start("request").end();
   const stopped = tracer.shutdown();
   await clock.advance(1000);
   await stopped;
-  assert.equal(spans.length, BATCH_SPANS_MAX + QUEUE_SPANS_MAX);
+  assert.equal(spans.length, MAX_BATCH_SPANS + MAX_QUEUE_SPANS);
   for (const done of hanging) done({ code: ExportResultCode.FAILED, error: new Error("deadline exceeded") });
   assert.deepEqual(warnings, ["could not export spans, dropping them"]);
 });

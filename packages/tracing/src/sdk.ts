@@ -16,13 +16,13 @@ import {
 import { collectorUrl, MILLION, type TracedService, type TracingSettings } from "./settings.ts";
 
 /** Further spans are dropped while this many wait for a slow or unreachable collector. It is the SDK's default. */
-export const QUEUE_SPANS_MAX = 2048;
+export const MAX_QUEUE_SPANS = 2048;
 /** Attributes contain text that clients choose, such as URLs. */
-const ATTRIBUTE_CHARS_MAX = 1024;
+const MAX_ATTRIBUTE_CHARS = 1024;
 /** Shorter than the SDK's five seconds, so that a trace is complete by the time its user opens it. */
 const EXPORT_DELAY_MS = 1000;
 /** An unresponsive collector may delay a shutdown by this long. */
-const SHUTDOWN_MS_MAX = 1000;
+const MAX_SHUTDOWN_MS = 1000;
 /**
  * A span stays active for this long after its end, for the calls that it has triggered but not awaited, such as a pod's status update.
  * Timers and connections inherit the span in which they were created, and without a limit they would extend its trace forever.
@@ -50,11 +50,11 @@ export function createTracer(
       "service.version": GIT_VERSION,
     }),
     sampler: new ParentBasedSampler({ root: new TraceIdRatioBasedSampler(settings.samplingRatePerMillion / MILLION) }),
-    spanLimits: { attributeValueLengthLimit: ATTRIBUTE_CHARS_MAX },
+    spanLimits: { attributeValueLengthLimit: MAX_ATTRIBUTE_CHARS },
     spanProcessors: [
       new BatchSpanProcessor({
         exporter: loggingOutages(exporter, log, settings.endpoint),
-        maxQueueSize: QUEUE_SPANS_MAX,
+        maxQueueSize: MAX_QUEUE_SPANS,
         scheduledDelayMillis: EXPORT_DELAY_MS,
       }),
     ],
@@ -126,7 +126,7 @@ class OpenTelemetryTracer implements SdkTracer {
 
   shutdown(): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.clock.setTimeout(resolve, SHUTDOWN_MS_MAX);
+      const timer = this.clock.setTimeout(resolve, MAX_SHUTDOWN_MS);
       const done = () => {
         timer.cancel();
         resolve();
@@ -140,7 +140,7 @@ class OpenTelemetryTracer implements SdkTracer {
 class OpenTelemetrySpan implements Span {
   private readonly span: otel.Span;
   private readonly clock: Clock;
-  private ended_ms = Number.POSITIVE_INFINITY;
+  private endedMs = Number.POSITIVE_INFINITY;
 
   constructor(span: otel.Span, clock: Clock) {
     this.span = span;
@@ -152,15 +152,15 @@ class OpenTelemetrySpan implements Span {
   }
 
   end(error?: string): void {
-    if (error !== undefined) this.span.setStatus({ code: otel.SpanStatusCode.ERROR, message: error.slice(0, ATTRIBUTE_CHARS_MAX) });
+    if (error !== undefined) this.span.setStatus({ code: otel.SpanStatusCode.ERROR, message: error.slice(0, MAX_ATTRIBUTE_CHARS) });
     this.span.end();
-    this.ended_ms = this.clock.monotonic();
+    this.endedMs = this.clock.monotonic();
   }
 
   /** Returns undefined if the span can't have children, because it isn't sampled or ended too long ago. */
   traceparent(): string | undefined {
     const { traceId, spanId, traceFlags } = this.span.spanContext();
-    if (!(traceFlags & otel.TraceFlags.SAMPLED) || this.clock.monotonic() - this.ended_ms > LINGER_MS) return undefined;
+    if (!(traceFlags & otel.TraceFlags.SAMPLED) || this.clock.monotonic() - this.endedMs > LINGER_MS) return undefined;
     return `00-${traceId}-${spanId}-01`;
   }
 }

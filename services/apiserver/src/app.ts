@@ -25,10 +25,10 @@ export async function createApiServer(deps: MainDeps & Pick<CoreDeps, "onEtcdRes
   const core = createCore({ ...deps, certificates, cryptography }, config);
   const { handle } = core;
   const listenerDeps = { ...deps, metrics: core.metrics };
-  const { bindAddress: host, securePort, requestTimeout_ms, goawayChance } = config;
+  const { bindAddress: host, securePort, requestTimeoutMs, goawayChance } = config;
   const http = await startHttp(
     listenerDeps,
-    { host, port: securePort, requestTimeout_ms, goawayChance, requestHeader: config.aggregation.requestHeader },
+    { host, port: securePort, requestTimeoutMs, goawayChance, requestHeader: config.aggregation.requestHeader },
     certificates,
     handle,
   );

@@ -18,11 +18,11 @@ import { type CertificateFiles, Certificates, type CertificateTexts } from "./tl
 
 /** The server's configuration, with the contents of the files that the flags name. */
 export interface Config {
-  /** `history_max` is explained at EtcdConfig, in storage/etcd/client.ts. */
-  etcd: { servers: string[]; tls: { ca?: string; cert?: string; key?: string }; history_max?: number };
+  /** `maxHistory` is explained at EtcdConfig, in storage/etcd/client.ts. */
+  etcd: { servers: string[]; tls: { ca?: string; cert?: string; key?: string }; maxHistory?: number };
   /** The etcd compaction interval. 0 disables compaction. */
-  compaction_ms: number;
-  tolerations: { notReady_seconds: number; unreachable_seconds: number };
+  compactionMs: number;
+  tolerations: { notReadySeconds: number; unreachableSeconds: number };
   bindAddress: string;
   securePort: number;
   grpcPort: number;
@@ -46,15 +46,15 @@ export interface Config {
   /** The service CIDRs: one, or one per IP family. Services get the first family by default. */
   serviceCidrs: IpRange[];
   nodePorts: { first: number; last: number };
-  eventTtl_seconds: number;
+  eventTtlSeconds: number;
   /** How long the address of a dead server stays in the endpoints of the `kubernetes` Service. */
-  endpointLeaseTtl_seconds: number;
+  endpointLeaseTtlSeconds: number;
   maxInflight: { reading: number; mutating: number };
-  requestTimeout_ms: number;
-  minRequestTimeout_seconds: number;
+  requestTimeoutMs: number;
+  minRequestTimeoutSeconds: number;
   goawayChance: number;
-  livezGracePeriod_ms: number;
-  shutdownDelay_ms: number;
+  livezGracePeriodMs: number;
+  shutdownDelayMs: number;
   fairness: boolean;
   encryption: { path: string; text: string; reload: boolean } | undefined;
   audit: AuditConfig;
@@ -83,10 +83,10 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
       servers: flags["etcd-servers"],
       tls: await pem({ ca: flags["etcd-cafile"], cert: flags["etcd-certfile"], key: flags["etcd-keyfile"] }),
     },
-    compaction_ms: flags["etcd-compaction-interval"],
+    compactionMs: flags["etcd-compaction-interval"],
     tolerations: {
-      notReady_seconds: flags["default-not-ready-toleration-seconds"],
-      unreachable_seconds: flags["default-unreachable-toleration-seconds"],
+      notReadySeconds: flags["default-not-ready-toleration-seconds"],
+      unreachableSeconds: flags["default-unreachable-toleration-seconds"],
     },
     bindAddress: flags["bind-address"],
     securePort: flags["secure-port"],
@@ -105,7 +105,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
       audiences: flags["api-audiences"].length > 0 ? flags["api-audiences"] : issuers,
     },
     tokenLifetimes: {
-      maxExpiration_seconds: maxTokenSeconds(flags["service-account-max-token-expiration"]),
+      maxExpirationSeconds: maxTokenSeconds(flags["service-account-max-token-expiration"]),
       extendExpiration: flags["service-account-extend-token-expiration"],
     },
     authorizationModes: flags["authorization-mode"],
@@ -114,14 +114,14 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
     pluginSettings: admissionFile === undefined ? undefined : await readPluginSettings(admissionFile),
     serviceCidrs,
     nodePorts: portRange(flags["service-node-port-range"]),
-    endpointLeaseTtl_seconds: Math.max(1, Math.floor(flags["endpoint-lease-ttl"] / 1000)),
-    eventTtl_seconds: Math.max(1, Math.floor(flags["event-ttl"] / 1000)),
+    endpointLeaseTtlSeconds: Math.max(1, Math.floor(flags["endpoint-lease-ttl"] / 1000)),
+    eventTtlSeconds: Math.max(1, Math.floor(flags["event-ttl"] / 1000)),
     maxInflight: { reading: flags["max-requests-inflight"], mutating: flags["max-mutating-requests-inflight"] },
-    requestTimeout_ms: flags["request-timeout"],
-    minRequestTimeout_seconds: flags["min-request-timeout"],
+    requestTimeoutMs: flags["request-timeout"],
+    minRequestTimeoutSeconds: flags["min-request-timeout"],
     goawayChance: chance(flags["goaway-chance"]),
-    livezGracePeriod_ms: flags["livez-grace-period"],
-    shutdownDelay_ms: flags["shutdown-delay-duration"],
+    livezGracePeriodMs: flags["livez-grace-period"],
+    shutdownDelayMs: flags["shutdown-delay-duration"],
     fairness: flags["enable-priority-and-fairness"],
     encryption: await encryptionOf(flags),
     audit: await auditConfig(flags, deps.clock),
@@ -167,8 +167,8 @@ async function encryptionOf(flags: ParsedFlags): Promise<Config["encryption"]> {
   return { path, text: await readFile(path, "utf8"), reload };
 }
 
-function maxTokenSeconds(flag_ms: number): number {
-  const seconds = flag_ms / 1000;
+function maxTokenSeconds(flagMs: number): number {
+  const seconds = flagMs / 1000;
   if (seconds === 0 || (seconds >= 3600 && seconds <= 2 ** 32)) return Math.floor(seconds);
   throw new FlagError("the service-account-max-token-expiration must be between 1 hour and 2^32 seconds");
 }

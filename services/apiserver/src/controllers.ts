@@ -24,7 +24,7 @@ export interface ControllersDeps {
   hooks: PostStartHooks;
 }
 
-type Settings = Pick<Config, "advertiseAddress" | "securePort" | "endpointLeaseTtl_seconds" | "serviceCidrs" | "aggregation">;
+type Settings = Pick<Config, "advertiseAddress" | "securePort" | "endpointLeaseTtlSeconds" | "serviceCidrs" | "aggregation">;
 
 /** The controllers that run inside the API server. */
 export class Controllers {
@@ -94,6 +94,6 @@ export class Controllers {
 
   private get advertised() {
     const { advertiseAddress: address, securePort: port, serviceCidrs: serviceRanges } = this.settings;
-    return { address, port, serviceRanges, leaseTtl_seconds: this.settings.endpointLeaseTtl_seconds };
+    return { address, port, serviceRanges, leaseTtlSeconds: this.settings.endpointLeaseTtlSeconds };
   }
 }

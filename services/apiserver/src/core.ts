@@ -92,9 +92,9 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const network = createServiceNetwork(deps, config, store);
   const hooks = new Map([
     ["services", serviceHook(network)],
-    ["events", eventHook(store, clock, config.eventTtl_seconds, log)],
+    ["events", eventHook(store, clock, config.eventTtlSeconds, log)],
   ]);
-  const { minRequestTimeout_seconds } = config;
+  const { minRequestTimeoutSeconds } = config;
   const ctx: ServerContext = {
     clock,
     random,
@@ -105,7 +105,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     authorizer,
     admission,
     hooks,
-    minRequestTimeout_seconds,
+    minRequestTimeoutSeconds,
     metrics: { queue: registerWorkQueueMetrics(metrics) },
   };
 
@@ -129,7 +129,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     tokenLifetimes: config.tokenLifetimes,
   });
   const readiness = new Readiness(clock);
-  const startHooks = new PostStartHooks(clock, config.livezGracePeriod_ms);
+  const startHooks = new PostStartHooks(clock, config.livezGracePeriodMs);
   const serverAddress = joinHostPort(config.advertiseAddress, config.securePort);
   const documents = new Documents(deps, {
     definitions,
@@ -162,7 +162,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     async leave() {
       // From here on /readyz fails. The delay lets load balancers notice and route requests elsewhere.
       readiness.shuttingDown = true;
-      if (config.shutdownDelay_ms > 0) await sleep(clock, config.shutdownDelay_ms);
+      if (config.shutdownDelayMs > 0) await sleep(clock, config.shutdownDelayMs);
       storage.stop();
       authentication.stop();
       await controllers.stop();

@@ -35,12 +35,12 @@ export const FLAGS = {
   },
   "image-gc-high-threshold": {
     type: "int",
-    default: DEFAULT_IMAGE_GC_POLICY.high_percent,
+    default: DEFAULT_IMAGE_GC_POLICY.highPercent,
     help: "the percent of disk usage after which unused pulled images are removed",
   },
   "image-gc-low-threshold": {
     type: "int",
-    default: DEFAULT_IMAGE_GC_POLICY.low_percent,
+    default: DEFAULT_IMAGE_GC_POLICY.lowPercent,
     help: "the percent of disk usage to which unused pulled images are removed",
   },
   "cni-conf-dir": { type: "string", default: "/etc/cni/net.d", help: "directory of the CNI network configuration" },
@@ -91,8 +91,8 @@ export function pullSettings(flags: Flags<typeof FLAGS>, proxies: Proxies): Pull
     proxies,
     collection: {
       ...DEFAULT_IMAGE_GC_POLICY,
-      high_percent: flags["image-gc-high-threshold"],
-      low_percent: flags["image-gc-low-threshold"],
+      highPercent: flags["image-gc-high-threshold"],
+      lowPercent: flags["image-gc-low-threshold"],
     },
   };
 }

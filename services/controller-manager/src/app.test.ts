@@ -45,7 +45,7 @@ test("the health check names the controller whose worker hangs", async () => {
 test("only one of two managers is active, and the other takes over when it stops", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const times = { leaseDuration_ms: 15_000, renewDeadline_ms: 10_000, retryPeriod_ms: 2_000 };
+  const times = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
   const start = (identity: string) => {
     const stop = new AbortController();
     const deps = {

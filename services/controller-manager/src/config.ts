@@ -21,12 +21,12 @@ export interface ManagerConfig {
     gc: number;
   };
   horizontalPodAutoscaler: {
-    syncPeriod_ms: number;
-    downscaleStabilization_ms: number;
+    syncPeriodMs: number;
+    downscaleStabilizationMs: number;
     /** Deviation from the target that is ignored, as a fraction of the target. */
     tolerance: number;
-    cpuInitializationPeriod_ms: number;
-    initialReadinessDelay_ms: number;
+    cpuInitializationPeriodMs: number;
+    initialReadinessDelayMs: number;
   };
   allocateNodeCidrs: boolean;
   /** The pod CIDRs, one for each IP family. */
@@ -39,9 +39,9 @@ export interface ManagerConfig {
    */
   loadBalancerAddresses?: readonly AddressRange[];
   nodeCidrMaskSizes: Record<IpFamily, number>;
-  nodeMonitorPeriod_ms: number;
-  nodeMonitorGracePeriod_ms: number;
-  nodeStartupGracePeriod_ms: number;
+  nodeMonitorPeriodMs: number;
+  nodeMonitorGracePeriodMs: number;
+  nodeStartupGracePeriodMs: number;
   /** Number of nodes per second whose pods may be evicted, normally and if most of the cluster is down. */
   nodeEvictionRate: number;
   secondaryNodeEvictionRate: number;
@@ -49,9 +49,9 @@ export interface ManagerConfig {
   largeClusterSizeThreshold: number;
   terminatedPodGcThreshold: number;
   /** How long a generated service account token may be unused before it becomes invalid, and then until it is deleted. */
-  legacyTokenCleanUpPeriod_ms: number;
+  legacyTokenCleanUpPeriodMs: number;
   /** Key pair for signing certificate requests. If undefined, the signing controller is disabled. */
-  clusterSigning?: { certPem: string; keyPem: string; duration_ms: number };
+  clusterSigning?: { certPem: string; keyPem: string; durationMs: number };
   /** CA certificate that is published in the ConfigMap kube-root-ca.crt and in token secrets. */
   rootCaPem?: string;
   /** Key that signs the tokens of legacy token secrets. */
@@ -77,23 +77,23 @@ export const defaultConfig: ManagerConfig = {
     gc: 20,
   },
   horizontalPodAutoscaler: {
-    syncPeriod_ms: 15_000,
-    downscaleStabilization_ms: 300_000,
+    syncPeriodMs: 15_000,
+    downscaleStabilizationMs: 300_000,
     tolerance: 0.1,
-    cpuInitializationPeriod_ms: 300_000,
-    initialReadinessDelay_ms: 30_000,
+    cpuInitializationPeriodMs: 300_000,
+    initialReadinessDelayMs: 30_000,
   },
   allocateNodeCidrs: false,
   clusterCidrs: [],
   serviceCidrs: [],
   nodeCidrMaskSizes: { IPv4: 24, IPv6: 64 },
-  nodeMonitorPeriod_ms: 5_000,
-  nodeMonitorGracePeriod_ms: 50_000,
-  nodeStartupGracePeriod_ms: 60_000,
+  nodeMonitorPeriodMs: 5_000,
+  nodeMonitorGracePeriodMs: 50_000,
+  nodeStartupGracePeriodMs: 60_000,
   nodeEvictionRate: 0.1,
   secondaryNodeEvictionRate: 0.01,
   unhealthyZoneThreshold: 0.55,
   largeClusterSizeThreshold: 50,
   terminatedPodGcThreshold: 12_500,
-  legacyTokenCleanUpPeriod_ms: 365 * 24 * 3_600_000,
+  legacyTokenCleanUpPeriodMs: 365 * 24 * 3_600_000,
 };

@@ -45,15 +45,15 @@ export const FLAGS = {
   "cluster-signing-duration": { type: "duration", default: 365 * 24 * 3_600_000, help: "longest validity of signed certificates" },
   "root-ca-file": { type: "string", default: "", help: "CA published to pods as kube-root-ca.crt" },
   "service-account-private-key-file": { type: "string", default: "", help: "signs service account token secrets" },
-  "node-monitor-period": { type: "duration", default: defaultConfig.nodeMonitorPeriod_ms, help: "interval between node health checks" },
+  "node-monitor-period": { type: "duration", default: defaultConfig.nodeMonitorPeriodMs, help: "interval between node health checks" },
   "node-monitor-grace-period": {
     type: "duration",
-    default: defaultConfig.nodeMonitorGracePeriod_ms,
+    default: defaultConfig.nodeMonitorGracePeriodMs,
     help: "how long a node may be unresponsive before it is marked unhealthy",
   },
   "node-startup-grace-period": {
     type: "duration",
-    default: defaultConfig.nodeStartupGracePeriod_ms,
+    default: defaultConfig.nodeStartupGracePeriodMs,
     help: "how long a starting node may be unresponsive before it is marked unhealthy",
   },
   "node-eviction-rate": { type: "float", default: defaultConfig.nodeEvictionRate, help: "nodes per second whose pods are evicted" },
@@ -79,7 +79,7 @@ export const FLAGS = {
   },
   "legacy-service-account-token-clean-up-period": {
     type: "duration",
-    default: defaultConfig.legacyTokenCleanUpPeriod_ms,
+    default: defaultConfig.legacyTokenCleanUpPeriodMs,
     help: "how long a generated service account token may be unused before it becomes invalid, and then until it is deleted",
   },
   "concurrent-deployment-syncs": { type: "int", default: 5, help: "number of Deployment workers" },
@@ -93,12 +93,12 @@ export const FLAGS = {
   "concurrent-horizontal-pod-autoscaler-syncs": { type: "int", default: 5, help: "number of HorizontalPodAutoscaler workers" },
   "horizontal-pod-autoscaler-sync-period": {
     type: "duration",
-    default: defaultConfig.horizontalPodAutoscaler.syncPeriod_ms,
+    default: defaultConfig.horizontalPodAutoscaler.syncPeriodMs,
     help: "interval at which autoscalers poll their metrics",
   },
   "horizontal-pod-autoscaler-downscale-stabilization": {
     type: "duration",
-    default: defaultConfig.horizontalPodAutoscaler.downscaleStabilization_ms,
+    default: defaultConfig.horizontalPodAutoscaler.downscaleStabilizationMs,
     help: "window over which the highest recommendation is used before scaling down",
   },
   "horizontal-pod-autoscaler-tolerance": {
@@ -108,12 +108,12 @@ export const FLAGS = {
   },
   "horizontal-pod-autoscaler-cpu-initialization-period": {
     type: "duration",
-    default: defaultConfig.horizontalPodAutoscaler.cpuInitializationPeriod_ms,
+    default: defaultConfig.horizontalPodAutoscaler.cpuInitializationPeriodMs,
     help: "period after pod start during which CPU samples may be skipped",
   },
   "horizontal-pod-autoscaler-initial-readiness-delay": {
     type: "duration",
-    default: defaultConfig.horizontalPodAutoscaler.initialReadinessDelay_ms,
+    default: defaultConfig.horizontalPodAutoscaler.initialReadinessDelayMs,
     help: "period after pod start during which readiness changes count as initial readiness",
   },
   "concurrent-endpoint-syncs": { type: "int", default: 5, help: "number of Endpoints workers" },
@@ -148,38 +148,38 @@ export function configOf(flags: ManagerFlags, readFile: (path: string) => string
       gc: flags["concurrent-gc-syncs"],
     },
     horizontalPodAutoscaler: {
-      syncPeriod_ms: flags["horizontal-pod-autoscaler-sync-period"],
-      downscaleStabilization_ms: flags["horizontal-pod-autoscaler-downscale-stabilization"],
+      syncPeriodMs: flags["horizontal-pod-autoscaler-sync-period"],
+      downscaleStabilizationMs: flags["horizontal-pod-autoscaler-downscale-stabilization"],
       tolerance: flags["horizontal-pod-autoscaler-tolerance"],
-      cpuInitializationPeriod_ms: flags["horizontal-pod-autoscaler-cpu-initialization-period"],
-      initialReadinessDelay_ms: flags["horizontal-pod-autoscaler-initial-readiness-delay"],
+      cpuInitializationPeriodMs: flags["horizontal-pod-autoscaler-cpu-initialization-period"],
+      initialReadinessDelayMs: flags["horizontal-pod-autoscaler-initial-readiness-delay"],
     },
     allocateNodeCidrs: flags["allocate-node-cidrs"],
     clusterCidrs: validateCidrs("cluster-cidr", flags["cluster-cidr"]),
     serviceCidrs: validateCidrs("service-cluster-ip-range", flags["service-cluster-ip-range"]),
     ...(flags["load-balancer-addresses"] ? { loadBalancerAddresses: parseAddressRanges(flags["load-balancer-addresses"]) } : {}),
     nodeCidrMaskSizes: maskSizes(flags),
-    nodeMonitorPeriod_ms: flags["node-monitor-period"],
-    nodeMonitorGracePeriod_ms: flags["node-monitor-grace-period"],
-    nodeStartupGracePeriod_ms: flags["node-startup-grace-period"],
+    nodeMonitorPeriodMs: flags["node-monitor-period"],
+    nodeMonitorGracePeriodMs: flags["node-monitor-grace-period"],
+    nodeStartupGracePeriodMs: flags["node-startup-grace-period"],
     nodeEvictionRate: flags["node-eviction-rate"],
     secondaryNodeEvictionRate: flags["secondary-node-eviction-rate"],
     unhealthyZoneThreshold: flags["unhealthy-zone-threshold"],
     largeClusterSizeThreshold: flags["large-cluster-size-threshold"],
     terminatedPodGcThreshold: flags["terminated-pod-gc-threshold"],
-    legacyTokenCleanUpPeriod_ms: positive(
+    legacyTokenCleanUpPeriodMs: positive(
       "legacy-service-account-token-clean-up-period",
       flags["legacy-service-account-token-clean-up-period"],
     ),
-    ...(certPem && keyPem ? { clusterSigning: { certPem, keyPem, duration_ms: flags["cluster-signing-duration"] } } : {}),
+    ...(certPem && keyPem ? { clusterSigning: { certPem, keyPem, durationMs: flags["cluster-signing-duration"] } } : {}),
     rootCaPem: file(flags["root-ca-file"]),
     serviceAccountKeyPem: file(flags["service-account-private-key-file"]),
   };
 }
 
-function positive(flag: string, value_ms: number): number {
-  if (value_ms <= 0) throw new FlagError(`--${flag} must be longer than 0`);
-  return value_ms;
+function positive(flag: string, valueMs: number): number {
+  if (valueMs <= 0) throw new FlagError(`--${flag} must be longer than 0`);
+  return valueMs;
 }
 
 /** @throws FlagError unless there is at most one CIDR of each IP family */

@@ -6,7 +6,7 @@ import { createCa, issue } from "@flotilla/pki";
 import { type HealthCheck, serveSecure, systemClock, ZPages } from "@flotilla/process";
 
 test("/healthz reports each check over https", async () => {
-  const env = { now_ms: Date.UTC(2025, 0, 1), random: seededRandom(1) };
+  const env = { nowMs: Date.UTC(2025, 0, 1), random: seededRandom(1) };
   const pair = issue(createCa("ca", env), { subject: { commonName: "localhost" }, usages: ["server"] }, env);
   let fault: string | undefined;
   const checks = (): HealthCheck[] => [

@@ -72,7 +72,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
 
 function servingPair(certFile: string, keyFile: string, { clock, random }: BaseDeps): KeyPair {
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };
-  const env = { now_ms: clock.now(), random };
+  const env = { nowMs: clock.now(), random };
   const altNames = ["localhost", os.hostname(), "127.0.0.1"];
   const ca = createCa("kube-controller-manager-ca", env);
   return issue(ca, { subject: { commonName: os.hostname() }, altNames, usages: ["server"] }, env);

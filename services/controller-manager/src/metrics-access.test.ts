@@ -9,7 +9,7 @@ import { createCa, issue } from "@flotilla/pki";
 import { serveSecure, ZPages } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
 
-const env = { now_ms: Date.now(), random: seededRandom(1) };
+const env = { nowMs: Date.now(), random: seededRandom(1) };
 const issuer = createCa("kubernetes", env);
 const certificate = (commonName: string, organizations: string[], by = issuer) => {
   const { cert, key } = issue(by, { subject: { commonName, organizations }, usages: ["client"] }, env);

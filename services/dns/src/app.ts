@@ -19,7 +19,7 @@ export interface DnsDeps {
 
 export interface DnsConfig {
   domain: string;
-  ttl_seconds: number;
+  ttlSeconds: number;
   /** Upstream nameservers (host:port) for names outside the cluster. */
   upstreams: string[];
 }
@@ -37,12 +37,12 @@ export interface Dns {
 }
 
 /** What kubeadm configures for CoreDNS. */
-const defaultCorefile = ({ domain, ttl_seconds }: DnsConfig): string => `
+const defaultCorefile = ({ domain, ttlSeconds }: DnsConfig): string => `
 .:53 {
     kubernetes ${domain} in-addr.arpa ip6.arpa {
         pods insecure
         fallthrough in-addr.arpa ip6.arpa
-        ttl ${ttl_seconds}
+        ttl ${ttlSeconds}
     }
     forward . /etc/resolv.conf
     cache 30

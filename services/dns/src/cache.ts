@@ -4,8 +4,8 @@ interface Entry {
   reply: Buffer;
   /** Offsets of the records' TTL fields in the reply. */
   ttls: readonly number[];
-  since_ms: number;
-  until_ms: number;
+  sinceMs: number;
+  untilMs: number;
 }
 
 /** The number of positive and negative replies in a cache. */
@@ -38,22 +38,22 @@ export class ReplyCache {
   get(key: string): Buffer | undefined {
     const entry = this.entries.get(key);
     if (!entry) return undefined;
-    const now_ms = this.clock.monotonic();
-    if (entry.until_ms <= now_ms) {
+    const nowMs = this.clock.monotonic();
+    if (entry.untilMs <= nowMs) {
       this.entries.delete(key);
       return undefined;
     }
     const reply = Buffer.from(entry.reply);
-    const age_seconds = Math.floor((now_ms - entry.since_ms) / 1000);
-    if (age_seconds > 0) for (const at of entry.ttls) reply.writeUInt32BE(Math.max(0, reply.readUInt32BE(at) - age_seconds), at);
+    const ageSeconds = Math.floor((nowMs - entry.sinceMs) / 1000);
+    if (ageSeconds > 0) for (const at of entry.ttls) reply.writeUInt32BE(Math.max(0, reply.readUInt32BE(at) - ageSeconds), at);
     return reply;
   }
 
-  put(key: string, reply: Buffer, ttl_ms: number): void {
-    if (ttl_ms <= 0) return;
+  put(key: string, reply: Buffer, ttlMs: number): void {
+    if (ttlMs <= 0) return;
     this.entries.delete(key);
-    const now_ms = this.clock.monotonic();
-    this.entries.set(key, { reply, ttls: ttlOffsets(reply), since_ms: now_ms, until_ms: now_ms + ttl_ms });
+    const nowMs = this.clock.monotonic();
+    this.entries.set(key, { reply, ttls: ttlOffsets(reply), sinceMs: nowMs, untilMs: nowMs + ttlMs });
     if (this.entries.size > this.limit) deleteOldest(this.entries);
   }
 }

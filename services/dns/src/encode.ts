@@ -13,24 +13,24 @@ export interface Message {
   question: Buffer;
   sections: [answers: readonly Record[], authorities: readonly Record[], additionals: readonly Record[]];
   /** UDP payload size for the OPT record. Undefined if the query had no OPT record, in which case the response must have none. */
-  ednsSize_bytes: number | undefined;
+  ednsSizeBytes: number | undefined;
 }
 
 /** Encodes a whole message. Names are compressed (RFC 1035 section 4.1.4), so that more records fit into a datagram. */
 export function encodeMessage(message: Message): Buffer {
   const writer = new Writer();
-  const { sections, ednsSize_bytes } = message;
+  const { sections, ednsSizeBytes } = message;
   writer.u16(message.id);
   writer.u16(message.flags);
   writer.u16(1);
   writer.u16(sections[0].length);
   writer.u16(sections[1].length);
-  writer.u16(sections[2].length + (ednsSize_bytes === undefined ? 0 : 1));
+  writer.u16(sections[2].length + (ednsSizeBytes === undefined ? 0 : 1));
   writer.question(message.question);
   for (const section of sections) for (const record of section) writer.record(record);
-  if (ednsSize_bytes !== undefined) {
+  if (ednsSizeBytes !== undefined) {
     writer.bytes([0, 0, 41]); // root name, OPT
-    writer.u16(ednsSize_bytes);
+    writer.u16(ednsSizeBytes);
     writer.bytes([0, 0, 0, 0, 0, 0]);
   }
   return writer.done();

@@ -6,7 +6,7 @@ import type { Exchange, Transport } from "./upstream.ts";
 
 const CACHE_ENTRIES = 10_000;
 /** A query and its reply are only cached up to this size together, so the cache holds 40 MB at most. */
-const CACHE_ENTRY_BYTES_MAX = 4_096;
+const MAX_CACHE_ENTRY_BYTES = 4_096;
 /** Total timeout for a query across all upstreams, as in CoreDNS's forward plugin. */
 const QUERY_TIMEOUT_MS = 5_000;
 /** How long an upstream is deprioritized after a failure. */
@@ -33,9 +33,9 @@ export interface ForwarderOptions {
   /** Server name to verify for DNS over TLS. */
   tlsName?: string;
   /** Maximum number of in-flight upstream queries. Further ones are rejected. */
-  concurrent_max: number;
+  maxConcurrent: number;
   /** Maximum cache TTLs for positive and negative responses. 0 disables caching. */
-  cache: { success_seconds: number; denial_seconds: number };
+  cache: { successSeconds: number; denialSeconds: number };
 }
 
 /** Forwards queries to the upstreams, trying each until one responds, and caches the replies. */
@@ -69,12 +69,12 @@ export class Forwarder {
     }
     answeredBy.plugin = "forward";
     cache.miss();
-    if (this.options.servers.length === 0 || this.pending >= this.options.concurrent_max) return undefined;
+    if (this.options.servers.length === 0 || this.pending >= this.options.maxConcurrent) return undefined;
     this.pending++;
     try {
       const reply = await this.queryUpstreams(query, this.options.forceTcp ? "tcp" : transport);
-      if (reply && query.length + reply.length <= CACHE_ENTRY_BYTES_MAX) {
-        this.cache.put(key, reply, Math.min(this.maxTtl_seconds(reply) * 1000, ttlOf_ms(reply)));
+      if (reply && query.length + reply.length <= MAX_CACHE_ENTRY_BYTES) {
+        this.cache.put(key, reply, Math.min(this.maxTtlSeconds(reply) * 1000, ttlOfMs(reply)));
       }
       return reply && withId(reply, query);
     } finally {
@@ -82,26 +82,26 @@ export class Forwarder {
     }
   }
 
-  private maxTtl_seconds(reply: Buffer): number {
-    const { success_seconds, denial_seconds } = this.options.cache;
+  private maxTtlSeconds(reply: Buffer): number {
+    const { successSeconds, denialSeconds } = this.options.cache;
     const answers = reply.readUInt16BE(6);
-    return answers > 0 ? success_seconds : denial_seconds;
+    return answers > 0 ? successSeconds : denialSeconds;
   }
 
   private async queryUpstreams(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
-    const deadline_ms = this.deps.clock.monotonic() + QUERY_TIMEOUT_MS;
+    const deadlineMs = this.deps.clock.monotonic() + QUERY_TIMEOUT_MS;
     // A random ID per query makes replies hard to spoof.
     const sent = Buffer.from(query);
     sent.writeUInt16BE(randomInt(this.deps.random, 65_536), 0);
     if (this.options.servers.every((server) => this.isUnhealthy(server))) this.deps.metrics.allUnhealthy.inc();
     for (let round = 0; round < 2; round++) {
       for (const server of this.order()) {
-        const left_ms = deadline_ms - this.deps.clock.monotonic();
-        if (left_ms <= 0) return undefined;
-        const start_ms = this.deps.clock.monotonic();
+        const leftMs = deadlineMs - this.deps.clock.monotonic();
+        if (leftMs <= 0) return undefined;
+        const startMs = this.deps.clock.monotonic();
         try {
-          const reply = await this.deps.exchange(server, sent, transport, left_ms, this.options.tlsName);
-          this.deps.metrics.forwarded(server, rcodeOf(reply), (this.deps.clock.monotonic() - start_ms) / 1000);
+          const reply = await this.deps.exchange(server, sent, transport, leftMs, this.options.tlsName);
+          this.deps.metrics.forwarded(server, rcodeOf(reply), (this.deps.clock.monotonic() - startMs) / 1000);
           this.unhealthyUntil.delete(server);
           return reply;
         } catch (error) {
@@ -139,7 +139,7 @@ const rcodeOf = (reply: Buffer): string =>
  * How long a reply may be cached: its smallest TTL, or the SOA minimum for negative answers (RFC 2308). Errors and truncated replies aren't
  * cached.
  */
-function ttlOf_ms(reply: Buffer): number {
+function ttlOfMs(reply: Buffer): number {
   try {
     const message = packet.decode(reply) as packet.DecodedPacket & { rcode?: string; flag_tc?: boolean };
     if (message.flag_tc || (message.rcode !== "NOERROR" && message.rcode !== "NXDOMAIN")) return 0;

@@ -10,7 +10,7 @@ import type { Transport } from "./upstream.ts";
 import { decodeQuery, encodeError, encodeReply, type Query, replyLimit, withoutRecords } from "./wire.ts";
 
 /** Maximum length of a CNAME chain. */
-const CNAME_CHAIN_MAX = 8;
+const MAX_CNAME_CHAIN = 8;
 
 export interface HandlerDeps {
   clock: Clock;
@@ -30,7 +30,7 @@ export function createHandler(deps: HandlerDeps): Handler {
     const query = decodeQuery(message);
     if (!query) return undefined;
     if ("malformed" in query) return encodeError(query.malformed, "FORMERR");
-    const start_ms = clock.monotonic();
+    const startMs = clock.monotonic();
     const block = blockFor(deps.blocks(), query.question.name);
     const answeredBy = { plugin: "" };
     let reply: Buffer;
@@ -40,12 +40,12 @@ export function createHandler(deps: HandlerDeps): Handler {
       metrics.panics.inc();
       throw error;
     }
-    const seconds = (clock.monotonic() - start_ms) / 1000;
+    const seconds = (clock.monotonic() - startMs) / 1000;
     const { type, name } = query.question;
     const rcode = reply.readUInt8(3) & 15;
     const zone = `${block?.zones[0] ?? "dropped"}.`;
     const { plugin } = answeredBy;
-    metrics.handled({ transport, family, type, zone, plugin, rcode, query_bytes: message.length, reply_bytes: reply.length, seconds });
+    metrics.handled({ transport, family, type, zone, plugin, rcode, queryBytes: message.length, replyBytes: reply.length, seconds });
     if (block?.settings.log) log.info("query", { name, type, transport, rcode, bytes: reply.length, seconds });
     return reply;
   };
@@ -87,7 +87,7 @@ function failureRcode(name: string): "NXDOMAIN" | "SERVFAIL" {
 /** Adds the addresses of an ExternalName's target to the answer, if they can be resolved. */
 async function resolveCname(deps: HandlerDeps, original: Question, into: Answer, target: string): Promise<void> {
   let next: string | undefined = target;
-  for (let hops = 0; next !== undefined && hops < CNAME_CHAIN_MAX; hops++) {
+  for (let hops = 0; next !== undefined && hops < MAX_CNAME_CHAIN; hops++) {
     const question: Question = { ...original, name: next };
     const block = blockFor(deps.blocks(), next);
     const local = block?.answer(question);
@@ -103,11 +103,11 @@ async function queryUpstream(block: ServerBlock | undefined, question: Question)
   return (records ?? []).filter((r) => r.type === question.type || r.type === "CNAME");
 }
 
-function encodeQuestion({ type, name }: Question, { id, ednsSize_bytes }: { id: number; ednsSize_bytes?: number } = { id: 0 }): Buffer {
+function encodeQuestion({ type, name }: Question, { id, ednsSizeBytes }: { id: number; ednsSizeBytes?: number } = { id: 0 }): Buffer {
   // The types of dns-packet require more fields of an OPT record than it needs.
-  const opt = { type: "OPT", name: ".", udpPayloadSize: ednsSize_bytes, flags: 0, options: [] } as unknown as packet.Answer;
+  const opt = { type: "OPT", name: ".", udpPayloadSize: ednsSizeBytes, flags: 0, options: [] } as unknown as packet.Answer;
   const questions = [{ type: type as "A", class: "IN" as const, name }];
-  return packet.encode({ type: "query", id, flags: packet.RECURSION_DESIRED, questions, additionals: ednsSize_bytes ? [opt] : [] });
+  return packet.encode({ type: "query", id, flags: packet.RECURSION_DESIRED, questions, additionals: ednsSizeBytes ? [opt] : [] });
 }
 
 /** Restores the original query name in an upstream reply. */

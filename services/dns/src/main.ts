@@ -54,7 +54,7 @@ await runMain("dns", "Serves DNS for the cluster's Services and pods, and forwar
   const metrics = createMetrics();
   const addresses = [...new Set(flags["bind-address"])];
   const upstreams = flags.upstream.length > 0 ? flags.upstream.map(withPort) : systemServers(flags["resolv-conf"], addresses);
-  const config = { domain: flags.domain, ttl_seconds: flags.ttl, upstreams };
+  const config = { domain: flags.domain, ttlSeconds: flags.ttl, upstreams };
   const readForCorefile = (path: string) => {
     if (flags["corefile-local-files"] || path === "/etc/hosts") return readFile(path);
     throw new Error(`${path} is not in the ConfigMap, and --corefile-local-files is off`);

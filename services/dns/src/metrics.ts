@@ -12,8 +12,8 @@ export interface Handled {
   /** The plugin that has answered, or "" if none has. */
   plugin: string;
   rcode: number;
-  query_bytes: number;
-  reply_bytes: number;
+  queryBytes: number;
+  replyBytes: number;
   seconds: number;
 }
 
@@ -94,8 +94,8 @@ export function createMetrics(): DnsMetrics {
       one.request.inc();
       one.response.inc();
       one.duration.observe(query.seconds);
-      one.querySize.observe(query.query_bytes);
-      one.replySize.observe(query.reply_bytes);
+      one.querySize.observe(query.queryBytes);
+      one.replySize.observe(query.replyBytes);
     },
     cache: {
       hit: (denial) => hits.inc({ ...CACHE, type: denial ? "denial" : "success" }),

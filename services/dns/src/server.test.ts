@@ -69,7 +69,7 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
   const metrics = createMetrics();
   const dns = createDns(
     { ...deps, informers, exchange: createExchange(systemClock), metrics, readFile: () => "" },
-    { domain: "cluster.local", ttl_seconds: 30, upstreams },
+    { domain: "cluster.local", ttlSeconds: 30, upstreams },
   );
   const stop = new AbortController();
   factory.start(stop.signal);
@@ -84,20 +84,20 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
   return { api, dns, metrics, port: server.port, server: { close } };
 }
 
-async function lookup(port: number, type: packet.RecordType, name: string, size_bytes?: number): Promise<Reply> {
+async function lookup(port: number, type: packet.RecordType, name: string, sizeBytes?: number): Promise<Reply> {
   const socket = dgram.createSocket("udp4");
-  const opt = { type: "OPT", name: ".", udpPayloadSize: size_bytes, flags: 0, options: [] } as unknown as packet.Answer;
+  const opt = { type: "OPT", name: ".", udpPayloadSize: sizeBytes, flags: 0, options: [] } as unknown as packet.Answer;
   const query = packet.encode({
     type: "query",
     id: 7,
     flags: packet.RECURSION_DESIRED,
     questions: [{ type, name }],
-    additionals: size_bytes ? [opt] : [],
+    additionals: sizeBytes ? [opt] : [],
   });
   socket.send(query, port, "127.0.0.1");
   const [reply] = await once(socket, "message");
   socket.close();
-  assert.equal(reply.length <= (size_bytes ?? 512), true, `reply of ${reply.length} bytes`);
+  assert.equal(reply.length <= (sizeBytes ?? 512), true, `reply of ${reply.length} bytes`);
   return packet.decode(reply) as Reply;
 }
 

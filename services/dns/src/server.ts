@@ -4,13 +4,13 @@ import type { Duplex } from "node:stream";
 import { type Clock, ConnectionLimiter, type Logger } from "@flotilla/base";
 import type { Handler } from "./handler.ts";
 import { frame } from "./upstream.ts";
-import { QUERY_BYTES_MAX } from "./wire.ts";
+import { MAX_QUERY_BYTES } from "./wire.ts";
 
 /** Maximum number of concurrent TCP connections, and their idle timeout (RFC 7766 section 6.2.3). */
 const TCP_LIMIT = 512;
 const TCP_IDLE_MS = 10_000;
 /** Maximum number of in-flight queries per connection. */
-const TCP_PENDING_MAX = 4;
+const MAX_TCP_PENDING = 4;
 
 /**
  * Number of SO_REUSEPORT sockets, across which the kernel distributes clients. By default a socket buffers only about 250 queries, which is
@@ -57,7 +57,7 @@ export async function listen(
     socket.on("close", () => streams.delete(socket));
     serveStream(socket, socket.remoteFamily === "IPv6" ? "2" : "1", handler, deps);
   });
-  new ConnectionLimiter(tcp, undefined, { unauthenticated_max: TCP_LIMIT });
+  new ConnectionLimiter(tcp, undefined, { maxUnauthenticated: TCP_LIMIT });
   try {
     await new Promise<void>((resolve, reject) => {
       tcp.once("error", reject);
@@ -100,7 +100,7 @@ function lookupIpLiteral(host: string, _options: unknown, callback: (error: null
 }
 
 /**
- * Serves the queries of a TCP connection. Reading pauses while TCP_PENDING_MAX replies are in flight or unsent, and the connection is
+ * Serves the queries of a TCP connection. Reading pauses while MAX_TCP_PENDING replies are in flight or unsent, and the connection is
  * closed after TCP_IDLE_MS without a complete query. This bounds what a client that never reads, or sends byte by byte, can hold.
  */
 export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler, { clock, log }: { clock: Clock; log: Logger }): void {
@@ -113,9 +113,9 @@ export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler,
     if (reply && socket.writable) await new Promise((sent) => socket.write(frame(reply), sent));
   };
   const readQueries = () => {
-    while (!socket.destroyed && pending < TCP_PENDING_MAX && buffered.length >= 2) {
+    while (!socket.destroyed && pending < MAX_TCP_PENDING && buffered.length >= 2) {
       const size = buffered.readUInt16BE(0);
-      if (size > QUERY_BYTES_MAX) return void socket.destroy();
+      if (size > MAX_QUERY_BYTES) return void socket.destroy();
       if (buffered.length < 2 + size) break;
       const message = buffered.subarray(2, 2 + size);
       buffered = buffered.subarray(2 + size);
@@ -129,7 +129,7 @@ export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler,
           readQueries();
         });
     }
-    if (pending < TCP_PENDING_MAX) socket.resume();
+    if (pending < MAX_TCP_PENDING) socket.resume();
     else socket.pause();
   };
   socket.on("error", () => socket.destroy());

@@ -7,21 +7,21 @@ import { splitServer } from "./resolv-conf.ts";
 export type Transport = "udp" | "tcp";
 
 /**
- * Sends one query to one server. Rejects on failure or after `limit_ms`. A server such as "tls://9.9.9.9:853" is queried over TLS, and
+ * Sends one query to one server. Rejects on failure or after `limitMs`. A server such as "tls://9.9.9.9:853" is queried over TLS, and
  * needs a certificate for its address or for `tlsName`.
  */
-export type Exchange = (server: string, query: Buffer, transport: Transport, limit_ms: number, tlsName?: string) => Promise<Buffer>;
+export type Exchange = (server: string, query: Buffer, transport: Transport, limitMs: number, tlsName?: string) => Promise<Buffer>;
 
 /** Timeout for one server's reply. */
 const READ_TIMEOUT_MS = 2_000;
 
 /** Sends queries over the network. Each one has its own socket, and thus its own source port, which makes replies hard to spoof. */
 export function createExchange(clock: Clock): Exchange {
-  return (server, query, transport, limit_ms, tlsName) =>
+  return (server, query, transport, limitMs, tlsName) =>
     new Promise((resolve, reject) => {
       const secure = server.startsWith("tls://");
       const { host, port } = splitServer(secure ? server.slice("tls://".length) : server);
-      const timer = clock.setTimeout(() => finish(new Error(`${server} timed out`)), Math.min(limit_ms, READ_TIMEOUT_MS));
+      const timer = clock.setTimeout(() => finish(new Error(`${server} timed out`)), Math.min(limitMs, READ_TIMEOUT_MS));
       const finish = (result: Buffer | Error) => {
         timer.cancel();
         close();

@@ -6,7 +6,7 @@ import type { Answer, Question, Rcode } from "./records.ts";
 export const EDNS_SIZE_BYTES = 1232;
 const PLAIN_SIZE_BYTES = 512; // RFC 1035
 /** Real queries have a few hundred bytes, even with padding and a signature. */
-export const QUERY_BYTES_MAX = 4_096;
+export const MAX_QUERY_BYTES = 4_096;
 const REPLY_FLAG = 0x8000;
 const RCODES: { [code in Rcode]: number } = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 };
 
@@ -17,7 +17,7 @@ export interface Query {
   raw: Buffer;
   recursionDesired: boolean;
   /** Largest datagram that the client accepts, in bytes. Undefined if the client doesn't use EDNS. */
-  ednsSize_bytes?: number;
+  ednsSizeBytes?: number;
   opcode: number;
 }
 
@@ -25,7 +25,7 @@ export interface Query {
 export function decodeQuery(data: Buffer): Query | { malformed: number } | undefined {
   if (data.length < 12 || (data.readUInt8(2) & 0x80) !== 0) return undefined; // too short, or a reply
   const id = data.readUInt16BE(0);
-  if (data.length > QUERY_BYTES_MAX || !hasPlausibleCounts(data)) return { malformed: id };
+  if (data.length > MAX_QUERY_BYTES || !hasPlausibleCounts(data)) return { malformed: id };
   try {
     const message = packet.decode(data);
     const question = message.questions?.[0];
@@ -38,7 +38,7 @@ export function decodeQuery(data: Buffer): Query | { malformed: number } | undef
       raw,
       recursionDesired: (data.readUInt8(2) & 1) === 1,
       opcode: (data.readUInt8(2) >> 3) & 15,
-      ...(opt ? { ednsSize_bytes: Math.max(PLAIN_SIZE_BYTES, opt.udpPayloadSize ?? 0) } : {}),
+      ...(opt ? { ednsSizeBytes: Math.max(PLAIN_SIZE_BYTES, opt.udpPayloadSize ?? 0) } : {}),
     };
   } catch {
     return { malformed: id }; // dns-packet throws errors of several kinds for invalid messages
@@ -52,13 +52,13 @@ export function decodeQuery(data: Buffer): Query | { malformed: number } | undef
 const hasPlausibleCounts = (data: Buffer): boolean =>
   data.readUInt16BE(4) === 1 && data.readUInt16BE(6) <= 1 && data.readUInt16BE(8) <= 1 && data.readUInt16BE(10) <= 2;
 
-/** Encodes a reply. If it is longer than `limit_bytes`, records are left out and the flag TC is set (RFC 2181 section 9). */
-export function encodeReply(query: Query, answer: Answer, limit_bytes: number): Buffer {
+/** Encodes a reply. If it is longer than `limitBytes`, records are left out and the flag TC is set (RFC 2181 section 9). */
+export function encodeReply(query: Query, answer: Answer, limitBytes: number): Buffer {
   const parts = { answers: answer.answers, authorities: answer.authorities, additionals: answer.additionals };
   const full = encode(query, answer, parts, false);
-  if (full.length <= limit_bytes) return full;
+  if (full.length <= limitBytes) return full;
   const bare = encode(query, answer, { ...parts, additionals: [] }, false);
-  if (bare.length <= limit_bytes) return bare; // a reply without additional records doesn't count as truncated
+  if (bare.length <= limitBytes) return bare; // a reply without additional records doesn't count as truncated
   if (parts.answers.length === 0) return bare;
   const truncated = (count: number) =>
     encode(query, answer, { answers: parts.answers.slice(0, count), authorities: [], additionals: [] }, true);
@@ -67,7 +67,7 @@ export function encodeReply(query: Query, answer: Answer, limit_bytes: number): 
   let tooMany = parts.answers.length;
   while (tooMany - fitting > 1) {
     const middle = (fitting + tooMany) >> 1;
-    if (truncated(middle).length <= limit_bytes) fitting = middle;
+    if (truncated(middle).length <= limitBytes) fitting = middle;
     else tooMany = middle;
   }
   return truncated(fitting);
@@ -75,7 +75,7 @@ export function encodeReply(query: Query, answer: Answer, limit_bytes: number): 
 
 export function replyLimit(query: Query, transport: "udp" | "tcp"): number {
   if (transport === "tcp") return 65_535;
-  return Math.min(query.ednsSize_bytes ?? PLAIN_SIZE_BYTES, 4_096);
+  return Math.min(query.ednsSizeBytes ?? PLAIN_SIZE_BYTES, 4_096);
 }
 
 /** Returns a reply without its records and with the TC flag set, so that the client retries over TCP. */
@@ -106,6 +106,6 @@ function encode(query: Query, answer: Answer, parts: Pick<Answer, "answers" | "a
     flags: REPLY_FLAG | (query.opcode << 11) | flags,
     question: query.raw,
     sections: [parts.answers, parts.authorities, parts.additionals],
-    ednsSize_bytes: query.ednsSize_bytes === undefined ? undefined : EDNS_SIZE_BYTES,
+    ednsSizeBytes: query.ednsSizeBytes === undefined ? undefined : EDNS_SIZE_BYTES,
   });
 }

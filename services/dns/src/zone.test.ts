@@ -101,7 +101,7 @@ const table: [query: string, expected: string][] = [
 for (const [query, expected] of table) {
   test(`${query} → ${expected}`, () => {
     const [type, name] = query.split(" ") as [string, string];
-    const answer = answerZone({ type, name }, cluster, { domain: "cluster.local", ttl_seconds: 30, serial: () => 1, pods: true });
+    const answer = answerZone({ type, name }, cluster, { domain: "cluster.local", ttlSeconds: 30, serial: () => 1, pods: true });
     const parts = answer && [answer.answers, answer.authorities, answer.additionals].map((list) => list.map(show).join(", "));
     const got = parts ? `${answer.rcode} ${parts.join(" | ")}`.replace(/[ |]+$/, "") : "upstream";
     assert.equal(got.replace(/\s+/g, " "), expected);
@@ -110,7 +110,7 @@ for (const [query, expected] of table) {
 
 test("multicluster Services resolve in clusterset.local", () => {
   const lookup = (name: string) => {
-    const config = { domain: "cluster.local", ttl_seconds: 30, serial: () => 7, pods: true };
+    const config = { domain: "cluster.local", ttlSeconds: 30, serial: () => 7, pods: true };
     const answer = answerClusterSet({ name, type: "A", class: "IN" } as Parameters<typeof answerClusterSet>[0], cluster, config);
     return answer && `${answer.rcode} ${answer.answers.map(show).join()}`;
   };

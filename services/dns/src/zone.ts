@@ -7,7 +7,7 @@ import { addressOfDashed, addressOfReverse } from "./reverse.ts";
 export interface ZoneConfig {
   /** The cluster's domain, such as "cluster.local". */
   domain: string;
-  ttl_seconds: number;
+  ttlSeconds: number;
   /** Time at which services or endpoints last changed, in whole seconds since the epoch. */
   serial: () => number;
   /** Whether names made from addresses exist, such as 10-244-1-5.default.pod.cluster.local. */
@@ -136,7 +136,7 @@ function answerApex(question: Question, config: ZoneConfig, cluster: ClusterStat
   const answer: Answer = { rcode: "NOERROR", authoritative: true, answers: [], authorities: [], additionals: [] };
   if (question.type === "SOA") answer.answers.push(soa(config));
   else if (question.type === "NS") {
-    answer.answers.push({ type: "NS", name, ttl: config.ttl_seconds, data: `ns.dns.${config.domain}` });
+    answer.answers.push({ type: "NS", name, ttl: config.ttlSeconds, data: `ns.dns.${config.domain}` });
     for (const host of nameServers(cluster, config.domain)) answer.additionals.push(addressRecord(host.name, host.ip, config));
   } else answer.authorities.push(soa(config));
   return answer;
@@ -149,14 +149,14 @@ function answerReverse(question: Question, ip: string, cluster: ClusterState, co
   ];
   if (names.length === 0) return undefined; // upstream may know the address: "fallthrough" in kubeadm's Corefile
   const answers: Record[] =
-    question.type === "PTR" ? names.map((data) => ({ type: "PTR", name: question.name, ttl: config.ttl_seconds, data })) : [];
+    question.type === "PTR" ? names.map((data) => ({ type: "PTR", name: question.name, ttl: config.ttlSeconds, data })) : [];
   return { rcode: "NOERROR", authoritative: true, answers, authorities: answers.length ? [] : [soa(config)], additionals: [] };
 }
 
 function render(question: Question, found: Found, config: ZoneConfig): Answer {
   const answer: Answer = { rcode: "NOERROR", authoritative: true, answers: [], authorities: [], additionals: [] };
   const { name, type } = question;
-  const ttl = config.ttl_seconds;
+  const ttl = config.ttlSeconds;
   if (found.kind === "hosts" && (type === "A" || type === "AAAA")) {
     const requested = unique(found.hosts.map((h) => h.ip)).filter((ip) => ip.includes(":") === (type === "AAAA"));
     answer.answers = requested.map((data) => ({ type, name, ttl, data }));
@@ -178,7 +178,7 @@ function srv(hosts: Host[], name: string, answer: Answer, config: ZoneConfig): v
   const targets = new Map(hosts.filter((h) => h.port > 0).map((h) => [`${h.name} ${h.port}`, h]));
   const weight = Math.max(1, Math.floor(100 / targets.size));
   for (const { name: target, port } of targets.values()) {
-    answer.answers.push({ type: "SRV", name, ttl: config.ttl_seconds, data: { priority: 0, weight, port, target } });
+    answer.answers.push({ type: "SRV", name, ttl: config.ttlSeconds, data: { priority: 0, weight, port, target } });
   }
   const seen = new Set<string>();
   for (const host of hosts) {
@@ -189,7 +189,7 @@ function srv(hosts: Host[], name: string, answer: Answer, config: ZoneConfig): v
 }
 
 function addressRecord(name: string, ip: string, config: ZoneConfig): Record {
-  return { type: ip.includes(":") ? "AAAA" : "A", name, ttl: config.ttl_seconds, data: ip };
+  return { type: ip.includes(":") ? "AAAA" : "A", name, ttl: config.ttlSeconds, data: ip };
 }
 
 /** The SOA record of the cluster domain. Its `minimum` lets clients cache negative answers as long as positive ones. */
@@ -201,9 +201,9 @@ function soa(config: ZoneConfig): Record {
     refresh: REFRESH_SECONDS,
     retry: RETRY_SECONDS,
     expire: EXPIRE_SECONDS,
-    minimum: config.ttl_seconds,
+    minimum: config.ttlSeconds,
   };
-  return { type: "SOA", name: config.domain, ttl: config.ttl_seconds, data };
+  return { type: "SOA", name: config.domain, ttl: config.ttlSeconds, data };
 }
 
 const unique = (list: string[]) => [...new Set(list)];

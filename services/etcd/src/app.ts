@@ -10,7 +10,7 @@ import { prepareStart } from "./bootstrap.ts";
 import { noFaults, withFaults } from "./faults/inject.ts";
 import { gateway } from "./gateway/gateway.ts";
 import { httpApi } from "./http.ts";
-import { createMember, minLeaseTtl_s } from "./member.ts";
+import { createMember, minLeaseTtlSeconds } from "./member.ts";
 import { Metrics } from "./metrics.ts";
 import type { Replica } from "./node/replica.ts";
 import type { EtcdConfig } from "./options.ts";
@@ -40,7 +40,7 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
   const peerTls = clientTls(config.peerTls, log);
   const onDiskFailure = (error: Error) => deps.exit(walFailure(error, config.dataDir), error);
   const values = openSlabFile(join(config.dataDir, "member"), log);
-  const start = await prepareStart(config, { disk, log, random, clock, peerTls, onDiskFailure, values }, minLeaseTtl_s(config));
+  const start = await prepareStart(config, { disk, log, random, clock, peerTls, onDiskFailure, values }, minLeaseTtlSeconds(config));
   const { self, clusterId, stateMachine, wal } = start;
 
   const metrics = new Metrics();
@@ -55,7 +55,7 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
     if (leader !== 0) metrics.leaderChanges++;
   };
   const received = (from: number, bytes: number) => metrics.receivedFrom(from, bytes);
-  const applied = (took_ms: number) => metrics.apply.observe(took_ms / 1000);
+  const applied = (tookMs: number) => metrics.apply.observe(tookMs / 1000);
   const { receive, acceptsFrom } = injection;
   const bcrypt = new BcryptThread();
   const member = createMember(
@@ -70,10 +70,10 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
   const measured = {
     replica,
     self,
-    quota_bytes: config.quota_bytes,
+    quotaBytes: config.quotaBytes,
     calls: member.clients.stats,
     peers: () => links.traffic(),
-    started_s: clock.now() / 1000 - process.uptime(),
+    startedSeconds: clock.now() / 1000 - process.uptime(),
   };
   const http = httpApi({
     replica,
@@ -85,7 +85,7 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
     },
   });
   const listeners: { close(): Promise<void> }[] = [];
-  const json = gateway({ router: member.clients, request_bytes_max: config.request_bytes_max, fallback: http });
+  const json = gateway({ router: member.clients, maxRequestBytes: config.maxRequestBytes, fallback: http });
   const listen = async (url: string, router: Router, handlers: HttpHandlers, tls: TlsFiles | undefined) => {
     const listener = new Listener(router, handlers, serverTls(url, tls, log), { transport: hotPathTransport() });
     const { host, port } = addressOf(url);

@@ -26,5 +26,5 @@ export function autoCompact(config: EtcdConfig["compaction"], replica: Replica, 
     samples.push(replica.stateMachine.store.revision);
     const oldest = samples.length > PERIODS ? samples.shift() : undefined;
     if (oldest !== undefined) compact(oldest);
-  }, config.retention_ms / PERIODS);
+  }, config.retentionMs / PERIODS);
 }

@@ -36,7 +36,7 @@ test("a new member joins if only some of the others know of it already", async (
 test("a new member cuts WAL segments at the same size before and after its first restart", async () => {
   const disk = memoryDisk();
   const flags = ["--name=a", "--data-dir=/a", "--initial-advertise-peer-urls=http://a:2380", "--initial-cluster=a=http://a:2380"];
-  const deps = { disk, log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, segment_bytes_max: 1000 };
+  const deps = { disk, log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, maxSegmentBytes: 1000 };
   const { wal } = await prepareStart(configOf(parseFlags(FLAGS, flags)), deps, 1);
   for (let index = 2; index < 12; index++) {
     const entries = [{ index, term: 1, kind: "normal", data: Buffer.alloc(500) }] as const;

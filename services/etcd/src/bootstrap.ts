@@ -42,7 +42,7 @@ export interface StartDeps {
   readonly dial?: Dial;
   /** Drives the timeout for unresponsive members. Without it there is no timeout. */
   readonly clock?: Clock;
-  readonly segment_bytes_max?: number;
+  readonly maxSegmentBytes?: number;
 }
 
 /**
@@ -56,7 +56,7 @@ const EMPTY_SNAPSHOT: SnapshotMeta = { index: 0, term: 0, conf: { voters: [], ou
  * Restarts from the data directory. If that is empty, forms a new cluster or joins an existing one.
  * @throws Error if the configuration doesn't fit the cluster, or the member has lost its data
  */
-export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_min: number): Promise<InitialState> {
+export async function prepareStart(config: EtcdConfig, deps: StartDeps, minTtlSeconds: number): Promise<InitialState> {
   const { disk, log } = deps;
   const member = pathOf(config.dataDir, "member");
   disk.mkdir(member);
@@ -65,10 +65,10 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
     disk,
     dir: config.walDir || pathOf(member, "wal"),
     onFailure: deps.onDiskFailure,
-    segment_bytes_max: deps.segment_bytes_max,
+    maxSegmentBytes: deps.maxSegmentBytes,
   };
-  const newest = files.newest(ttl_s_min, deps.values);
-  const stateMachine = new StateMachine(ttl_s_min, deps.values);
+  const newest = files.newest(minTtlSeconds, deps.values);
+  const stateMachine = new StateMachine(minTtlSeconds, deps.values);
   if (newest) stateMachine.restore(newest.stateMachine);
   const snapshot = newest?.header?.meta ?? EMPTY_SNAPSHOT;
   const opened = await openWal(walOptions, snapshot.index);
@@ -96,7 +96,7 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
       `${walOptions.dir} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${REPLACE_MEMBER_HINT}`,
     );
   }
-  if (config.initialClusterState === "existing") return join(config, deps, ttl_s_min, files, walOptions);
+  if (config.initialClusterState === "existing") return join(config, deps, minTtlSeconds, files, walOptions);
   const members = bootstrapMembers(parseInitialCluster(config.initialCluster), config.initialClusterToken);
   const self = members.find((m) => m.name === config.name);
   if (!self) throw new Error(`couldn't find local name "${config.name}" in the initial cluster configuration`);
@@ -106,17 +106,17 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
     );
   }
   checkNotBootstrapped(await remoteMembers(config, deps), self.id, config);
-  const { onDiskFailure: onFailure, segment_bytes_max } = deps;
+  const { onDiskFailure: onFailure, maxSegmentBytes } = deps;
   const bootstrapDeps = {
     disk,
     log,
     onFailure,
     dir: member,
     walDir: config.walDir,
-    segment_bytes_max,
+    maxSegmentBytes,
     dataId: freshDataId(deps.random),
   };
-  return bootstrapCluster(new StateMachine(ttl_s_min, deps.values), members, self, config.initialClusterToken, bootstrapDeps);
+  return bootstrapCluster(new StateMachine(minTtlSeconds, deps.values), members, self, config.initialClusterToken, bootstrapDeps);
 }
 
 export interface BootstrapDeps {
@@ -127,7 +127,7 @@ export interface BootstrapDeps {
   readonly dir: string;
   /** The WAL directory. If empty, the WAL is in `dir`. */
   readonly walDir: string;
-  readonly segment_bytes_max?: number | undefined;
+  readonly maxSegmentBytes?: number | undefined;
   /** Identifies this copy of the data. It is left out if the directory is only prepared for a later start. */
   readonly dataId?: string;
 }
@@ -140,7 +140,7 @@ export async function bootstrapCluster(
   members: readonly Member[],
   self: Member,
   token: string,
-  { disk, log, onFailure, dir, walDir, segment_bytes_max, dataId }: BootstrapDeps,
+  { disk, log, onFailure, dir, walDir, maxSegmentBytes, dataId }: BootstrapDeps,
 ): Promise<InitialState> {
   disk.mkdir(dir);
   const files = new SnapshotFiles(disk, pathOf(dir, "snap"), log);
@@ -155,7 +155,7 @@ export async function bootstrapCluster(
   await file.commit();
   const hardState = { term: first.term, vote: 0, commit: first.index };
   const meta = { memberId: String(self.id), clusterId, dataId };
-  const walOptions = { disk, dir: walDir || pathOf(dir, "wal"), onFailure, segment_bytes_max, meta };
+  const walOptions = { disk, dir: walDir || pathOf(dir, "wal"), onFailure, maxSegmentBytes, meta };
   const wal = await createWal(walOptions, first.index + 1, hardState);
   log.info("new cluster", { clusterId, member: self.id, members: members.map((m) => m.name) });
   return { self: self.id, clusterId, stateMachine, snapshot: first, hardState, entries: [], wal, files, peers: members, dataId };
@@ -168,9 +168,9 @@ export async function bootstrapCluster(
 async function join(
   config: EtcdConfig,
   deps: StartDeps,
-  ttl_s_min: number,
+  minTtlSeconds: number,
   files: SnapshotFiles,
-  walOptions: { disk: Disk; dir: string; onFailure: (error: Error) => void; segment_bytes_max: number | undefined },
+  walOptions: { disk: Disk; dir: string; onFailure: (error: Error) => void; maxSegmentBytes: number | undefined },
 ): Promise<InitialState> {
   const remote = await requireRemoteMembers(config, deps);
   const self = remote.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
@@ -180,7 +180,7 @@ async function join(
   const dataId = freshDataId(deps.random);
   const wal = await createWal({ ...walOptions, meta: { memberId: String(self.id), clusterId: remote.clusterId, dataId } }, 1, undefined);
   deps.log.info("joining", { clusterId: remote.clusterId, member: self.id });
-  const stateMachine = new StateMachine(ttl_s_min, deps.values);
+  const stateMachine = new StateMachine(minTtlSeconds, deps.values);
   return {
     self: self.id,
     clusterId: remote.clusterId,

@@ -1,7 +1,7 @@
 import { parseDuration } from "@flotilla/base";
 import { FlagError, type Flags } from "@flotilla/process/flags.ts";
 import { endpointProblem, samplingRateProblem, type TracedService, type TracingSettings } from "@flotilla/tracing/settings.ts";
-import { BCRYPT_COST_MAX, BCRYPT_COST_MIN } from "./auth/passwords.ts";
+import { MAX_BCRYPT_COST, MIN_BCRYPT_COST } from "./auth/passwords.ts";
 import { parseTokenSpec } from "./auth/provider.ts";
 import type { EtcdConfig, FLAGS } from "./options.ts";
 import type { TlsFiles } from "./tls.ts";
@@ -37,20 +37,20 @@ export function configOf(f: Flags<typeof FLAGS>): EtcdConfig {
     initialCluster: f["initial-cluster"] || advertisePeerUrls.map((url) => `${f.name}=${url}`).join(","),
     initialClusterState: state,
     initialClusterToken: f["initial-cluster-token"],
-    heartbeat_ms: f["heartbeat-interval"],
-    election_ms: f["election-timeout"],
+    heartbeatMs: f["heartbeat-interval"],
+    electionMs: f["election-timeout"],
     tickAdvance: f["initial-election-tick-advance"],
     earlyElection: f["experimental-early-election"],
     proposalRetry: f["experimental-proposal-retry"],
     snapshotCount: f["snapshot-count"],
-    quota_bytes: f["quota-backend-bytes"] === 0 ? DEFAULT_QUOTA_BYTES : f["quota-backend-bytes"],
-    txnOps_max: f["max-txn-ops"],
-    request_bytes_max: f["max-request-bytes"],
+    quotaBytes: f["quota-backend-bytes"] === 0 ? DEFAULT_QUOTA_BYTES : f["quota-backend-bytes"],
+    maxTxnOps: f["max-txn-ops"],
+    maxRequestBytes: f["max-request-bytes"],
     compaction: compactionOf(f["auto-compaction-mode"], f["auto-compaction-retention"]),
-    progressNotify_ms: f["experimental-watch-progress-notify-interval"],
+    progressNotifyMs: f["experimental-watch-progress-notify-interval"],
     leaseReads: f["experimental-lease-reads"],
     authToken: parseTokenSpec(f["auth-token"]),
-    authTokenTtl_s: f["auth-token-ttl"],
+    authTokenTtlSeconds: f["auth-token-ttl"],
     passwordCost: costOf(f["bcrypt-cost"]),
     clientCertAuth: f["client-cert-auth"],
     clientTls: tlsOf("", f["cert-file"], f["key-file"], f["trusted-ca-file"], f["client-cert-auth"]),
@@ -62,8 +62,8 @@ export function configOf(f: Flags<typeof FLAGS>): EtcdConfig {
 
 /** @throws FlagError */
 function costOf(cost: number): number {
-  if (cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX)
-    throw new FlagError(`--bcrypt-cost must be from ${BCRYPT_COST_MIN} to ${BCRYPT_COST_MAX}, not ${cost}`);
+  if (cost < MIN_BCRYPT_COST || cost > MAX_BCRYPT_COST)
+    throw new FlagError(`--bcrypt-cost must be from ${MIN_BCRYPT_COST} to ${MAX_BCRYPT_COST}, not ${cost}`);
   return cost;
 }
 
@@ -91,9 +91,9 @@ function compactionOf(mode: string, retention: string): EtcdConfig["compaction"]
     if (plain === undefined) throw new FlagError(`--auto-compaction-retention must be a number of revisions, not "${retention}"`);
     return { mode, revisions: plain };
   }
-  const retention_ms = plain !== undefined ? plain * 3_600_000 : parseDuration(retention);
-  if (retention_ms === undefined) throw new FlagError(`--auto-compaction-retention must be hours or a duration, not "${retention}"`);
-  return { mode, retention_ms };
+  const retentionMs = plain !== undefined ? plain * 3_600_000 : parseDuration(retention);
+  if (retentionMs === undefined) throw new FlagError(`--auto-compaction-retention must be hours or a duration, not "${retention}"`);
+  return { mode, retentionMs };
 }
 
 /** Returns undefined if tracing is off. @throws FlagError */

@@ -8,7 +8,7 @@ const WRITERS = 12;
 const KILLS = 3;
 const KILL_EVERY_MS = 1200;
 /** The load continues until this many writes were acknowledged. */
-const WRITES_MIN = 200;
+const MIN_WRITES = 200;
 
 /** For one key, the last value whose write was acknowledged and the newest value that a client has tried to write. */
 interface Written {
@@ -48,7 +48,7 @@ test("no acknowledged write is lost while first leaders and then all members are
         await until(() => clients[leader]!.leads().then(() => true));
       }
       await pause(KILL_EVERY_MS);
-      await until(() => acknowledged > WRITES_MIN);
+      await until(() => acknowledged > MIN_WRITES);
     };
     const killing = killer().finally(() => {
       isOver = true;

@@ -20,7 +20,7 @@ import { Replica } from "./node/replica.ts";
 import { serveRole } from "./node/role-service.ts";
 import { Snapshots } from "./node/snapshots.ts";
 import type { PublishEntry } from "./node/state-machine.ts";
-import { tickBatchSize, tickInterval_ms } from "./node/tick.ts";
+import { tickBatchSize, tickIntervalMs } from "./node/tick.ts";
 import { Ticker } from "./node/ticker.ts";
 import type { EtcdConfig } from "./options.ts";
 import { withRemotes } from "./peer/remotes.ts";
@@ -44,20 +44,20 @@ export interface MemberDeps {
   readonly acceptsFrom: (from: NodeId) => boolean;
   readonly leaderChanged: (leader: NodeId) => void;
   /** Called after committed entries have been applied. */
-  readonly applied?: (took_ms: number) => void;
+  readonly applied?: (tookMs: number) => void;
   /** Called with the size of each batch of messages from another member. */
   readonly received?: (from: NodeId, bytes: number) => void;
   /** Used by simulations to inject bugs into Raft's rules, or to keep so few log entries that followers need snapshots. */
-  readonly tuning?: { readonly rules?: Partial<Rules>; readonly logEntries_max?: number };
+  readonly tuning?: { readonly rules?: Partial<Rules>; readonly maxLogEntries?: number };
 }
 
 /** Added to the limit of a request for gRPC's own overhead, as in etcd. */
 const GRPC_OVERHEAD_BYTES = 512 << 10;
-const PEER_MESSAGE_BYTES_MAX = 256 << 20;
+const MAX_PEER_MESSAGE_BYTES = 256 << 20;
 const REMOVED_GRACE_MS = 1000;
 
 /** Returns the minimum lease TTL in seconds: 1.5 election timeouts, rounded up, as in etcd. */
-export const minLeaseTtl_s = (config: EtcdConfig) => Math.ceil((config.election_ms * 1.5) / 1000);
+export const minLeaseTtlSeconds = (config: EtcdConfig) => Math.ceil((config.electionMs * 1.5) / 1000);
 
 /** An etcd member without its sockets: Raft, the state machine, storage and the API. */
 export interface Member {
@@ -115,26 +115,26 @@ export function createMember(deps: MemberDeps, config: EtcdConfig, start: Initia
 /** Creates the Raft node and the replica that drives it. */
 function createReplica(deps: MemberDeps, config: EtcdConfig, start: InitialState, peers: PeerTransport): Replica {
   const { clock, random, log, defer } = deps;
-  const tick_ms = tickInterval_ms(config.heartbeat_ms, config.leaseReads);
-  const election_ticks = Math.round(config.election_ms / tick_ms);
-  const heartbeat_ticks = Math.max(1, Math.round(config.heartbeat_ms / tick_ms));
+  const tickMs = tickIntervalMs(config.heartbeatMs, config.leaseReads);
+  const electionTicks = Math.round(config.electionMs / tickMs);
+  const heartbeatTicks = Math.max(1, Math.round(config.heartbeatMs / tickMs));
   const node = new RawNode({
     id: start.self,
     random,
     snapshot: start.snapshot,
     hardState: start.hardState,
     entries: start.entries,
-    election_ticks,
+    electionTicks,
     leaseReads: config.leaseReads,
-    heartbeat_ticks,
+    heartbeatTicks,
     rules: deps.tuning?.rules,
   });
   const boot = randomInt(random, 2 ** 20);
-  const ticker = new Ticker(clock, tick_ms, tickBatchSize(config.leaseReads));
+  const ticker = new Ticker(clock, tickMs, tickBatchSize(config.leaseReads));
   const { wal, stateMachine } = start;
   // As in etcd, two heartbeats are left for an existing leader to be heard. Read leases rely on ticks never running fast.
-  const advance_ticks = config.leaseReads ? 0 : election_ticks - 2 * heartbeat_ticks;
-  return new Replica({ clock, random, log, node, wal, peers, stateMachine, defer, ticker }, boot, { ...config, advance_ticks });
+  const advanceTicks = config.leaseReads ? 0 : electionTicks - 2 * heartbeatTicks;
+  return new Replica({ clock, random, log, node, wal, peers, stateMachine, defer, ticker }, boot, { ...config, advanceTicks });
 }
 
 function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
@@ -146,11 +146,11 @@ function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialSta
     clusterId,
     log: deps.log,
     snapshotCount: config.snapshotCount,
-    ttl_s_min: minLeaseTtl_s(config),
+    minTtlSeconds: minLeaseTtlSeconds(config),
     purgeWal: (index) => wal.purge(index),
     defer: deps.defer,
     from: snapshot.index,
-    logEntries_max: deps.tuning?.logEntries_max,
+    maxLogEntries: deps.tuning?.maxLogEntries,
   });
 }
 
@@ -158,20 +158,20 @@ function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialSta
 function replicaEvents(deps: MemberDeps, config: EtcdConfig, components: Components, membersChanged: () => void): Replica["events"] {
   const { clock } = deps;
   const { replica, snapshots } = components;
-  const stalls = new DiskStallDetector(config.election_ms);
+  const stalls = new DiskStallDetector(config.electionMs);
   const expiry = new LeaseExpiry(replica, clock.monotonic());
   return {
     sendSnapshot: (message) => snapshots.send(message),
     takeInstalled: (index) => snapshots.takeInstalled(index),
-    applied: (took_ms) => {
-      deps.applied?.(took_ms);
+    applied: (tookMs) => {
+      deps.applied?.(tookMs);
       snapshots.applied();
     },
     membersChanged,
     leaderChanged: deps.leaderChanged,
-    ticked: (now_ms) => {
-      if (stalls.check(now_ms, replica.node)) transferOnDiskStall(replica, deps.log);
-      expiry.check(now_ms);
+    ticked: (nowMs) => {
+      if (stalls.check(nowMs, replica.node)) transferOnDiskStall(replica, deps.log);
+      expiry.check(nowMs);
     },
     removed: () => void clock.setTimeout(() => deps.exit("the member has been permanently removed from the cluster"), REMOVED_GRACE_MS),
   };
@@ -186,7 +186,7 @@ function serveClients(
 ) {
   const { clock, random, tracer } = deps;
   const memberId = String(self);
-  const tokens = createTokens(config.authToken, config.authTokenTtl_s, clock);
+  const tokens = createTokens(config.authToken, config.authTokenTtlSeconds, clock);
   stateMachine.tokens = tokens instanceof SimpleTokens ? tokens : undefined;
   const passwords = new Passwords(deps.bcrypt, random, config.passwordCost);
   const context: ApiContext = {
@@ -199,10 +199,10 @@ function serveClients(
     clusterId,
     memberId,
     header: new HeaderWriter(clusterId, memberId),
-    limits: { request_bytes_max: config.request_bytes_max, txnOps_max: config.txnOps_max, quota_bytes: config.quota_bytes },
+    limits: { maxRequestBytes: config.maxRequestBytes, maxTxnOps: config.maxTxnOps, quotaBytes: config.quotaBytes },
   };
-  const router = new ClientRouter(config.request_bytes_max + GRPC_OVERHEAD_BYTES, replica, clock, config.election_ms, tracer);
-  const api = serveClientApi(router, context, config.progressNotify_ms);
+  const router = new ClientRouter(config.maxRequestBytes + GRPC_OVERHEAD_BYTES, replica, clock, config.electionMs, tracer);
+  const api = serveClientApi(router, context, config.progressNotifyMs);
   const stop = () => {
     api.stop();
     router.stop();
@@ -212,7 +212,7 @@ function serveClients(
 
 /** Serves the peer API. */
 function servePeerApi(deps: MemberDeps, { self, clusterId, entries }: InitialState, { replica, snapshots, peers }: Components) {
-  const router = new Router(PEER_MESSAGE_BYTES_MAX);
+  const router = new Router(MAX_PEER_MESSAGE_BYTES);
   const step = (messages: readonly Message[]) => {
     // Another member may have used this address before, so messages for its id are ignored.
     const forSelf = messages.every((m) => m.to === self) ? messages : messages.filter((m) => m.to === self);

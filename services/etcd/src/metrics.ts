@@ -9,25 +9,25 @@ import type { Replica } from "./node/replica.ts";
 import { CLUSTER_VERSION, SERVER_VERSION } from "./version.ts";
 
 /** etcd's buckets: 1 ms, doubled 13 times. */
-const DISK_BUCKETS_S = exponential(0.001, 2, 14);
+const DISK_BUCKETS_SECONDS = exponential(0.001, 2, 14);
 /** The default buckets of Prometheus' client libraries, which etcd uses for gRPC calls. */
-const CALL_BUCKETS_S = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+const CALL_BUCKETS_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 export interface MetricsOptions {
   readonly replica: Replica;
   readonly self: number;
-  readonly quota_bytes: number;
+  readonly quotaBytes: number;
   /** Statistics of the clients' calls. The keys are the methods' paths. */
   readonly calls: ReadonlyMap<string, CallStats>;
   readonly peers: () => readonly (readonly [number, Traffic])[];
   /** When the process started, as Unix time in seconds. */
-  readonly started_s: number;
+  readonly startedSeconds: number;
 }
 
 /** Holds the values that have to be counted as they happen. All other metrics are read from the member on request. */
 export class Metrics {
-  readonly sync = new Histogram(DISK_BUCKETS_S);
-  readonly apply = new Histogram(DISK_BUCKETS_S);
+  readonly sync = new Histogram(DISK_BUCKETS_SECONDS);
+  readonly apply = new Histogram(DISK_BUCKETS_SECONDS);
   leaderChanges = 0;
   healthSuccess = 0;
   healthFailures = 0;
@@ -38,11 +38,11 @@ export class Metrics {
   /** Measures the latency of all calls from now on, for `--metrics=extensive`. */
   timeCalls(calls: ReadonlyMap<string, CallStats>, clock: Clock): void {
     for (const [path, stats] of calls) {
-      const histogram = new Histogram(CALL_BUCKETS_S);
+      const histogram = new Histogram(CALL_BUCKETS_SECONDS);
       this.handling.set(path, histogram);
       stats.startTimer = () => {
-        const started_ms = clock.monotonic();
-        return () => histogram.observe((clock.monotonic() - started_ms) / 1000);
+        const startedMs = clock.monotonic();
+        return () => histogram.observe((clock.monotonic() - startedMs) / 1000);
       };
     }
   }
@@ -63,11 +63,11 @@ export class Metrics {
       this.apply.text("etcd_disk_backend_commit_duration_seconds", "The latency distributions of applying committed entries."),
       ...peerMetrics(options.peers(), this.received),
       ...callMetrics(options.calls, this.handling),
-      ...processMetrics(options.started_s),
+      ...processMetrics(options.startedSeconds),
     ].join("\n")}\n`;
   }
 
-  private server({ replica, self, quota_bytes }: MetricsOptions): string[] {
+  private server({ replica, self, quotaBytes }: MetricsOptions): string[] {
     const { node, stateMachine, proposals } = replica;
     const { auth } = stateMachine;
     return [
@@ -83,7 +83,7 @@ export class Metrics {
       gauge("etcd_server_proposals_applied_total", "The total number of consensus proposals applied.", stateMachine.applied),
       gauge("etcd_server_proposals_pending", "The current number of pending proposals to commit.", proposals.size),
       counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.", proposals.failed),
-      gauge("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.", quota_bytes),
+      gauge("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.", quotaBytes),
       counter("etcd_server_health_success", "The total number of successful health checks", this.healthSuccess),
       counter("etcd_server_health_failures", "The total number of failed health checks", this.healthFailures),
       gauge("etcd_server_id", "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.", [
@@ -126,13 +126,13 @@ function leaseMetrics({ stateMachine }: Replica): string[] {
   ];
 }
 
-function processMetrics(started_s: number): string[] {
+function processMetrics(startedSeconds: number): string[] {
   const memory = process.memoryUsage();
   const cpu = process.cpuUsage();
   const lines = [
     counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.", (cpu.user + cpu.system) / 1e6),
     gauge("process_resident_memory_bytes", "Resident memory size in bytes.", memory.rss),
-    gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.", started_s),
+    gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.", startedSeconds),
     gauge("nodejs_heap_size_total_bytes", "Process heap size from Node.js in bytes.", memory.heapTotal),
     gauge("nodejs_heap_size_used_bytes", "Process heap size used from Node.js in bytes.", memory.heapUsed),
     gauge("nodejs_external_memory_bytes", "Node.js external memory size in bytes.", memory.external),

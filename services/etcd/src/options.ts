@@ -141,24 +141,24 @@ export interface EtcdConfig {
   readonly initialCluster: string;
   readonly initialClusterState: "new" | "existing";
   readonly initialClusterToken: string;
-  readonly heartbeat_ms: number;
-  readonly election_ms: number;
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
   /** If true, a member that has just started doesn't wait for a whole election timeout. */
   readonly tickAdvance: boolean;
   /** Failover shortcuts that upstream etcd doesn't have. See `ReplicaConfig`. */
   readonly earlyElection: boolean;
   readonly proposalRetry: boolean;
   readonly snapshotCount: number;
-  readonly quota_bytes: number;
-  readonly txnOps_max: number;
-  readonly request_bytes_max: number;
-  readonly compaction: { mode: "periodic"; retention_ms: number } | { mode: "revision"; revisions: number } | undefined;
-  readonly progressNotify_ms: number;
+  readonly quotaBytes: number;
+  readonly maxTxnOps: number;
+  readonly maxRequestBytes: number;
+  readonly compaction: { mode: "periodic"; retentionMs: number } | { mode: "revision"; revisions: number } | undefined;
+  readonly progressNotifyMs: number;
   /** If true, the leader serves linearizable reads while it holds a lease, without a quorum round trip. */
   readonly leaseReads: boolean;
   readonly authToken: TokenSpec;
   /** How long a simple token is valid after its last use. */
-  readonly authTokenTtl_s: number;
+  readonly authTokenTtlSeconds: number;
   readonly passwordCost: number;
   /** If true, a client without a token is the user that its certificate names. */
   readonly clientCertAuth: boolean;

@@ -91,7 +91,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
     return lister.get(name, namespace);
   };
   const sources: Sources = { service: (key) => find(services.lister, key), secret: (key) => find(secrets.lister, key) };
-  const fallback = createDefaultCertificate({ now_ms: clock.now(), random });
+  const fallback = createDefaultCertificate({ nowMs: clock.now(), random });
   const isManaged = (ingress: Ingress) => isBuiltinIngress(ingress, (name) => classes.lister.get(name));
   const managedIngresses = () => ingresses.lister.list().filter(isManaged);
 
@@ -121,7 +121,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
     },
   });
   const events = new Reconciler(base, { name: "events", reconcile: async () => reporter.report(problems) });
-  const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { debounce_ms: DEBOUNCE_MS });
+  const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { debounceMs: DEBOUNCE_MS });
   rebuildOn(ingresses);
   rebuildOn(classes);
   rebuildOn(services);

@@ -97,7 +97,7 @@ test("a Gateway gets a Service and an address, and routes requests to pods", asy
 });
 
 test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has its own TLS listener", async () => {
-  const env = { now_ms: Date.now(), random: seededRandom(3) };
+  const env = { nowMs: Date.now(), random: seededRandom(3) };
   const { cert, key } = issue(
     createCa("test", env),
     { subject: { commonName: "a" }, altNames: ["a.test", "b.test"], usages: ["server"] },

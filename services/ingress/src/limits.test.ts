@@ -33,9 +33,9 @@ test("limit-connections rejects a request while the client has too many in fligh
 test("limit-rate throttles responses after limit-rate-after bytes", async () => {
   fixture.ingress("calm", "calm.test", { "/": "large" }, { "limit-rate": "400", "limit-rate-after": "100" });
   await fixture.requestUntil({ host: "calm.test" }, ({ code }) => code === 200);
-  const start_ms = performance.now();
+  const startMs = performance.now();
   const { text } = await fixture.request({ host: "calm.test" });
-  const took_ms = performance.now() - start_ms;
+  const tookMs = performance.now() - startMs;
   assert.equal(text.length, 300 * KB);
-  assert.ok(took_ms > 400, `200 KB at 400 KB a second took ${took_ms} ms`);
+  assert.ok(tookMs > 400, `200 KB at 400 KB a second took ${tookMs} ms`);
 });

@@ -2,7 +2,7 @@ import { Counter, Histogram, Registry } from "prom-client";
 
 export interface IngressMetrics {
   registry: Registry;
-  recordRequest(owner: string, code: number, took_ms: number): void;
+  recordRequest(owner: string, code: number, tookMs: number): void;
 }
 
 export function createMetrics(): IngressMetrics {
@@ -21,9 +21,9 @@ export function createMetrics(): IngressMetrics {
   });
   return {
     registry,
-    recordRequest(owner, status, took_ms) {
+    recordRequest(owner, status, tookMs) {
       requests.inc({ owner, status });
-      duration.observe(took_ms / 1000);
+      duration.observe(tookMs / 1000);
     },
   };
 }

@@ -17,7 +17,7 @@ before(async () => {
 });
 after(() => fixture.stop());
 
-const env = { now_ms: Date.now(), random: seededRandom(7) };
+const env = { nowMs: Date.now(), random: seededRandom(7) };
 const issuer = createCa("test", env);
 
 function certificate(commonName: string): { "tls.crt": string; "tls.key": string } {

@@ -31,9 +31,9 @@ export interface ProxyDeps {
 export interface ProxyConfig {
   nodeName: string;
   /** Changes within this window are batched into one sync. */
-  minSyncPeriod_ms: number;
+  minSyncPeriodMs: number;
   /** Full resync interval, needed because the node's addresses can change. */
-  syncPeriod_ms: number;
+  syncPeriodMs: number;
   /** See NodeInfo.sharesPorts. */
   sharesPorts: boolean;
   /** See NodeInfo.podRanges. */
@@ -52,14 +52,14 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
   const { clock, services, slices, node, metrics, log, forwarder } = deps;
   let pending: Timer | undefined;
   let periodic: Timer | undefined;
-  let last_ms = 0;
+  let lastMs = 0;
   let unsubscribe: (() => void)[] = [];
   const changes = new EndpointChanges(clock.now());
 
   const sync = () => {
     pending?.cancel();
     pending = undefined;
-    const start_ms = clock.monotonic();
+    const startMs = clock.monotonic();
     const zone = zoneOf(node.lister.get(config.nodeName));
     const nodeInfo = {
       nodeName: config.nodeName,
@@ -72,28 +72,28 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
     const rules = planRules(services.lister.list(), slices.lister.list(), nodeInfo);
     const appliedChanges = changes.beginSync();
     const onApplied = () => {
-      const now_ms = clock.now();
-      metrics.synced((clock.monotonic() - start_ms) / 1000, now_ms / 1000);
+      const nowMs = clock.now();
+      metrics.synced((clock.monotonic() - startMs) / 1000, nowMs / 1000);
       // The node's clock may be behind the one that has set the time.
-      for (const { family, triggered_ms } of appliedChanges()) metrics.programmed(family, Math.max(0, now_ms - triggered_ms) / 1000);
+      for (const { family, triggeredMs } of appliedChanges()) metrics.programmed(family, Math.max(0, nowMs - triggeredMs) / 1000);
     };
     forwarder.sync(rules, onApplied);
     deps.onRules?.(rules);
     const checks = planHealthChecks(services.lister.list(), slices.lister.list(), config.nodeName);
     deps.healthChecks.sync(checks, nodeInfo.nodePortAddresses);
-    last_ms = clock.now();
+    lastMs = clock.now();
     metrics.rules.set(rules.size);
     if (!forwarder.progress) onApplied();
   };
   const scheduleSync = () => {
-    if (periodic) pending ??= clock.setTimeout(sync, config.minSyncPeriod_ms);
+    if (periodic) pending ??= clock.setTimeout(sync, config.minSyncPeriodMs);
   };
 
   return {
     async start() {
       // Wait for the caches to sync. Otherwise the first sync would close ports that are in use.
       await Promise.all([services.synced(), slices.synced(), node.synced()]);
-      periodic = clock.setInterval(sync, config.syncPeriod_ms);
+      periodic = clock.setInterval(sync, config.syncPeriodMs);
       unsubscribe = [services, slices].map((i) =>
         (i as Informer<unknown>).subscribe({ add: scheduleSync, update: scheduleSync, delete: scheduleSync }),
       );
@@ -117,7 +117,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
       forwarder.closeAll();
       deps.healthChecks.sync(new Map(), []);
     },
-    health: () => proxyHealth(last_ms, forwarder.progress?.(), config.syncPeriod_ms),
+    health: () => proxyHealth(lastMs, forwarder.progress?.(), config.syncPeriodMs),
     listening: () => forwarder.listening(),
   };
 }

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { type EndpointSlice, LAST_CHANGE_TRIGGER_TIME } from "@flotilla/api";
 import { EndpointChanges } from "./endpoint-changes.ts";
 
-const slice = (name: string, triggered_ms: number, labels = {}): EndpointSlice => ({
-  metadata: { namespace: "default", name, labels, annotations: { [LAST_CHANGE_TRIGGER_TIME]: new Date(triggered_ms).toISOString() } },
+const slice = (name: string, triggeredMs: number, labels = {}): EndpointSlice => ({
+  metadata: { namespace: "default", name, labels, annotations: { [LAST_CHANGE_TRIGGER_TIME]: new Date(triggeredMs).toISOString() } },
   addressType: "IPv4",
   endpoints: [],
 });
@@ -16,7 +16,7 @@ test("a change is reported once, by the first applied sync that began after it",
   changes.changed(slice("b", 3000));
   const second = changes.beginSync();
   changes.changed(slice("c", 4000));
-  const times = (applied: typeof second) => applied().map(({ triggered_ms }) => triggered_ms);
+  const times = (applied: typeof second) => applied().map(({ triggeredMs }) => triggeredMs);
   assert.deepEqual(times(second), [2000, 3000]);
   assert.deepEqual(times(changes.beginSync()), [4000]);
   assert.deepEqual(times(changes.beginSync()), []);

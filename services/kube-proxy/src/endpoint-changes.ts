@@ -6,7 +6,7 @@ import { HEADLESS_LABEL } from "./rules.ts";
 export interface EndpointChange {
   family: string;
   /** When the pod or Service changed, in milliseconds since the epoch. */
-  triggered_ms: number;
+  triggeredMs: number;
 }
 
 /**
@@ -15,12 +15,12 @@ export interface EndpointChange {
  */
 export class EndpointChanges {
   private readonly pending = new Map<string, EndpointChange & { sync: number }>();
-  private readonly started_ms: number;
+  private readonly startedMs: number;
   private syncs = 0;
 
-  /** @param started_ms earlier changes are ignored, since their latency would only measure how long kube-proxy wasn't running */
-  constructor(started_ms: number) {
-    this.started_ms = started_ms;
+  /** @param startedMs earlier changes are ignored, since their latency would only measure how long kube-proxy wasn't running */
+  constructor(startedMs: number) {
+    this.startedMs = startedMs;
   }
 
   changed(slice: EndpointSlice, old?: EndpointSlice): void {
@@ -28,10 +28,10 @@ export class EndpointChanges {
     const time = annotations?.[LAST_CHANGE_TRIGGER_TIME];
     if (time === undefined || time === old?.metadata.annotations?.[LAST_CHANGE_TRIGGER_TIME]) return;
     if (slice.addressType === "FQDN" || labels?.[HEADLESS_LABEL] !== undefined) return;
-    const triggered_ms = Date.parse(time);
+    const triggeredMs = Date.parse(time);
     const key = objectKey(slice.metadata);
-    if (triggered_ms > this.started_ms && !this.pending.has(key))
-      this.pending.set(key, { family: slice.addressType, triggered_ms, sync: this.syncs + 1 });
+    if (triggeredMs > this.startedMs && !this.pending.has(key))
+      this.pending.set(key, { family: slice.addressType, triggeredMs, sync: this.syncs + 1 });
   }
 
   deleted(slice: EndpointSlice): void {
@@ -44,7 +44,7 @@ export class EndpointChanges {
     return () => {
       const applied = [...this.pending].filter(([, change]) => change.sync <= sync);
       for (const [key] of applied) this.pending.delete(key);
-      return applied.map(([, { family, triggered_ms }]) => ({ family, triggered_ms }));
+      return applied.map(([, { family, triggeredMs }]) => ({ family, triggeredMs }));
     };
   }
 }

@@ -4,16 +4,16 @@ import { rfc3339 } from "@flotilla/base";
 import { healthResponder, proxyHealth } from "./health.ts";
 
 test("the proxy is unhealthy before its first sync, and when rules have waited for two sync periods", () => {
-  const after = (waiting_ms: number) => proxyHealth(9_000, { lastUpdated_ms: 5_000, waiting_ms }, 30_000);
+  const after = (waitingMs: number) => proxyHealth(9_000, { lastUpdatedMs: 5_000, waitingMs }, 30_000);
   assert.equal(proxyHealth(0, undefined, 30_000).healthy, false);
-  assert.deepEqual(proxyHealth(9_000, undefined, 30_000), { healthy: true, lastUpdated_ms: 9_000 });
-  assert.deepEqual(after(59_999), { healthy: true, lastUpdated_ms: 5_000 });
-  assert.deepEqual(after(60_000), { healthy: false, lastUpdated_ms: 5_000 });
+  assert.deepEqual(proxyHealth(9_000, undefined, 30_000), { healthy: true, lastUpdatedMs: 9_000 });
+  assert.deepEqual(after(59_999), { healthy: true, lastUpdatedMs: 5_000 });
+  assert.deepEqual(after(60_000), { healthy: false, lastUpdatedMs: 5_000 });
 });
 
 test("/healthz and /livez report each IP family, and only /healthz considers node eligibility", async () => {
   const get = async (path: string, healthy: boolean, nodeEligible: boolean) => {
-    const respond = healthResponder(() => ({ healthy, nodeEligible, lastUpdated_ms: 5_000, now_ms: 70_000, families: ["IPv4"] }));
+    const respond = healthResponder(() => ({ healthy, nodeEligible, lastUpdatedMs: 5_000, nowMs: 70_000, families: ["IPv4"] }));
     const { code, body } = (await respond(path, undefined))!;
     return [code, JSON.parse(String(body))];
   };

@@ -5,22 +5,22 @@ import type { Progress } from "./mode.ts";
 
 export interface ProxyHealth {
   healthy: boolean;
-  lastUpdated_ms: number;
+  lastUpdatedMs: number;
 }
 
 export interface HealthState extends ProxyHealth {
-  now_ms: number;
+  nowMs: number;
   nodeEligible: boolean;
   families: readonly IpFamily[];
 }
 
 /**
  * The proxy is healthy from its first sync on, unless rules have been waiting for two sync periods, which is upstream's limit.
- * @param lastSync_ms 0 before the first sync
+ * @param lastSyncMs 0 before the first sync
  */
-export function proxyHealth(lastSync_ms: number, progress: Progress | undefined, syncPeriod_ms: number): ProxyHealth {
-  const { lastUpdated_ms, waiting_ms } = progress ?? { lastUpdated_ms: lastSync_ms, waiting_ms: 0 };
-  return { healthy: lastSync_ms > 0 && waiting_ms < 2 * syncPeriod_ms, lastUpdated_ms };
+export function proxyHealth(lastSyncMs: number, progress: Progress | undefined, syncPeriodMs: number): ProxyHealth {
+  const { lastUpdatedMs, waitingMs } = progress ?? { lastUpdatedMs: lastSyncMs, waitingMs: 0 };
+  return { healthy: lastSyncMs > 0 && waitingMs < 2 * syncPeriodMs, lastUpdatedMs };
 }
 
 /** Whether load balancers may send new connections to this node. One that is about to be removed gets none (KEP-3836). */
@@ -33,12 +33,12 @@ type Responder = (path: string, accept: string | undefined) => Promise<Page | un
 export function healthResponder(state: () => HealthState): Responder {
   return async (path) => {
     if (path !== "/healthz" && path !== "/livez") return undefined;
-    const { healthy, lastUpdated_ms, now_ms, nodeEligible, families } = state();
+    const { healthy, lastUpdatedMs, nowMs, nodeEligible, families } = state();
     const ok = healthy && (path === "/livez" || nodeEligible);
     // As in upstream, a healthy response reports the current time as lastUpdated.
-    const times = { lastUpdated: rfc3339(ok ? now_ms : lastUpdated_ms), currentTime: rfc3339(now_ms) };
+    const times = { lastUpdated: rfc3339(ok ? nowMs : lastUpdatedMs), currentTime: rfc3339(nowMs) };
     // The rules of all IP families are written in one transaction, so they share one health status.
-    const status = Object.fromEntries(families.map((family) => [family, { lastUpdated: rfc3339(lastUpdated_ms), healthy }]));
+    const status = Object.fromEntries(families.map((family) => [family, { lastUpdated: rfc3339(lastUpdatedMs), healthy }]));
     const body = JSON.stringify({ ...times, ...(path === "/healthz" ? { nodeEligible } : {}), healthy, status });
     return { code: ok ? 200 : 503, type: "application/json", body };
   };

@@ -79,7 +79,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   registerBuildInfo(metrics.registry);
   const policies = createEnforcer({ ...deps, client, policies: informers.informer(NetworkPolicies) }, nodeName);
   setConntrackTimeouts(
-    { established_ms: flags["conntrack-tcp-timeout-established"], closeWait_ms: flags["conntrack-tcp-timeout-close-wait"] },
+    { establishedMs: flags["conntrack-tcp-timeout-established"], closeWaitMs: flags["conntrack-tcp-timeout-close-wait"] },
     deps.log,
   );
   const chooseMode = flags["proxy-mode"] === "nftables" ? kernelMode : userspaceMode;
@@ -113,13 +113,13 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
           nodeIP: flags["bind-address"] === "0.0.0.0" ? undefined : flags["bind-address"],
         }),
     },
-    { nodeName, minSyncPeriod_ms: flags["min-sync-period"], syncPeriod_ms: flags["sync-period"], sharesPorts: mode.sharesPorts, podRanges },
+    { nodeName, minSyncPeriodMs: flags["min-sync-period"], syncPeriodMs: flags["sync-period"], sharesPorts: mode.sharesPorts, podRanges },
   );
   const families = nodeFamilies();
   const healthState = () => ({
     ...proxy.health(),
     families,
-    now_ms: deps.clock.now(),
+    nowMs: deps.clock.now(),
     nodeEligible: isEligible(node.lister.get(nodeName)),
   });
   const servers: { close(): void }[] = [];

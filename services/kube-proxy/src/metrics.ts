@@ -9,7 +9,7 @@ export interface ProxyMetrics {
   counts: Counts;
   rules: Gauge;
   /** Records a sync whose rules are in effect, with its duration and the Unix time. */
-  synced(seconds: number, at_seconds: number): void;
+  synced(seconds: number, atSeconds: number): void;
   /** Records how long it took from a change of a pod or Service until its rules were in effect. */
   programmed(family: string, seconds: number): void;
 }
@@ -63,10 +63,10 @@ export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
     registry,
     counts,
     rules: new Gauge({ name: "flotilla_kubeproxy_rules", help: "addresses and ports to listen on", registers }),
-    synced(seconds, at_seconds) {
+    synced(seconds, atSeconds) {
       for (const ip_family of families) {
         syncDuration.observe({ ip_family }, seconds);
-        lastSync.set({ ip_family }, at_seconds);
+        lastSync.set({ ip_family }, atSeconds);
       }
     },
     programmed: (ip_family, seconds) => programming.observe({ ip_family }, seconds),

@@ -7,9 +7,9 @@ import type { Enforcer } from "./network-policy/enforcer.ts";
 /** How far a forwarder is behind the rules that it was given. */
 export interface Progress {
   /** When it last applied rules, in milliseconds since the epoch. */
-  lastUpdated_ms: number;
+  lastUpdatedMs: number;
   /** How long newer rules have been waiting, or 0 if there are none. */
-  waiting_ms: number;
+  waitingMs: number;
 }
 
 /** Applies the rules that the proxy computes (upstream: proxy.Provider). */

@@ -54,7 +54,7 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], node: Node
   const spec = service.spec;
   const affinity =
     spec.sessionAffinity === "ClientIP"
-      ? { affinity_ms: (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS) * 1000 }
+      ? { affinityMs: (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS) * 1000 }
       : {};
   // Addresses of an IP family that the Service lacks are skipped, so that something else can serve them.
   const families = clusterIPs(service).map(familyOf);

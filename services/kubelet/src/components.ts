@@ -39,7 +39,7 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   const status = new StatusManager(
     { clock, random, log, client: api?.client, apiPod: (pod) => podManager.apiPod(pod) },
     shutdown,
-    config.statusDelay_ms,
+    config.statusDelayMs,
   );
   const recorder =
     deps.recorder ?? (api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName }));

@@ -48,18 +48,18 @@ export interface KubeletConfig {
   kubeReserved: Record<string, string>;
   allowedUnsafeSysctls: string[];
   eviction: EvictionSettings;
-  nodeStatusFrequency_ms: number;
-  leaseDuration_s: number;
-  syncFrequency_ms: number;
-  fileCheckFrequency_ms: number;
+  nodeStatusFrequencyMs: number;
+  leaseDurationSeconds: number;
+  syncFrequencyMs: number;
+  fileCheckFrequencyMs: number;
   /**
    * Replaces the periods of all loops that look for changes which no event reports: relisting, the runtime's status, housekeeping,
    * eviction and routes. Hollow nodes have no such changes, and thousands of them share a CPU.
    */
-  pollPeriod_ms?: number;
+  pollPeriodMs?: number;
   /** How long a changed pod status waits for further changes. By default it is written immediately. */
-  statusDelay_ms?: number;
-  maxContainerRestartPeriod_ms: number;
+  statusDelayMs?: number;
+  maxContainerRestartPeriodMs: number;
   starts: StartSettings;
   /** Whether /logs/?query=NAME returns the logs of the node's services. */
   enableSystemLogQuery: boolean;
@@ -77,10 +77,10 @@ export interface KubeletConfig {
   server: ServerConfig;
 }
 
-/** Pods with at least this priority get `period_s` to terminate on node shutdown, unless a later step covers them. */
+/** Pods with at least this priority get `periodSeconds` to terminate on node shutdown, unless a later step covers them. */
 export interface ShutdownStep {
   priority: number;
-  period_s: number;
+  periodSeconds: number;
 }
 
 export interface ServerConfig {

@@ -7,6 +7,6 @@ export type Exec = (command: string, args: string[]) => Promise<string>;
 const TIMEOUT_MS = 30_000;
 
 export const systemExec: Exec = (command, args) =>
-  run([command, ...args], { timeout_ms: TIMEOUT_MS, killSignal: "SIGTERM" }).catch((error: CommandError) => {
+  run([command, ...args], { timeoutMs: TIMEOUT_MS, killSignal: "SIGTERM" }).catch((error: CommandError) => {
     throw new Error(`${command} ${args.join(" ")}: ${error.printed || error.message}`, { cause: error });
   });

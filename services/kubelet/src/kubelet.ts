@@ -30,16 +30,16 @@ export class Kubelet {
     const { signal } = this.shutdown;
     const { workerDeps, network, runtimeWatch, sources, workers, emitters } = this.components;
     const { podCache, runtime, devices } = workerDeps;
-    const { pollPeriod_ms } = this.config;
+    const { pollPeriodMs } = this.config;
     const nodeChanged = () => emitters.node.send();
     devices.start().catch((error) => log.error("device plugins cannot register", { error: messageOf(error) }));
     if (this.config.podCIDRs.length > 0) void network.update({ podCIDRs: this.config.podCIDRs }).then(nodeChanged);
-    void runtimeWatch.run(nodeChanged, signal, pollPeriod_ms);
-    const relisted = (healthy: boolean, took_ms: number) => {
+    void runtimeWatch.run(nodeChanged, signal, pollPeriodMs);
+    const relisted = (healthy: boolean, tookMs: number) => {
       this.runtimeHealthy = healthy;
-      this.deps.metrics?.relisted(took_ms);
+      this.deps.metrics?.relisted(tookMs);
     };
-    void runPleg({ clock, log, podCache, runtime }, (uid) => workers.wake(uid), relisted, signal, pollPeriod_ms);
+    void runPleg({ clock, log, podCache, runtime }, (uid) => workers.wake(uid), relisted, signal, pollPeriodMs);
     const refused = (message: string) => {
       log.error(message);
       this.components.nodeEvents.warn("InvalidStaticPodManifest", message);
@@ -47,9 +47,9 @@ export class Kubelet {
     const deliver = (pods: Pod[]) => sources.deliverManifests(pods);
     void host.watchStaticPods({ clock, log, podCache, onInvalid: refused }, deliver, signal);
     if (api) startNode({ ...this.deps, api }, this.config, this.components, port, signal);
-    void this.components.eviction.run(signal, pollPeriod_ms);
+    void this.components.eviction.run(signal, pollPeriodMs);
     void host.rotateLogs(podCache, signal);
-    void runHousekeeping(this.components, signal, pollPeriod_ms);
+    void runHousekeeping(this.components, signal, pollPeriodMs);
   }
 
   healthy(): boolean {

@@ -10,7 +10,7 @@ import { makePod, NODE, startHarness } from "./testing/harness.ts";
 
 let h: Awaited<ReturnType<typeof startHarness>>;
 before(async () => {
-  h = await startHarness({ config: { syncFrequency_ms: 300 } });
+  h = await startHarness({ config: { syncFrequencyMs: 300 } });
   await eventually("the node", () => h.node());
   await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
 });

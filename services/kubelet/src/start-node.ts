@@ -43,7 +43,7 @@ export function startNode(
     config.podRoutes ? { labelSelector: REAL_NODES } : { fieldSelector: `metadata.name=${config.nodeName}` },
   );
   if (!config.podRoutes) routes([]);
-  watchNodes(clock, nodes, config.nodeName, { localNode, routes }, signal, config.pollPeriod_ms);
+  watchNodes(clock, nodes, config.nodeName, { localNode, routes }, signal, config.pollPeriodMs);
   informers.start(signal);
   void components.podManager.api!.synced().then(() => {
     workers.wakeAll();
@@ -51,8 +51,8 @@ export function startNode(
   });
   nodeEvents.normal("Starting", "Starting kubelet.");
   void components.plugins?.run(signal);
-  void agent.run(config.nodeStatusFrequency_ms, signal);
-  void runLease({ client, clock, log, node: () => node.object }, config.nodeName, config.leaseDuration_s, signal);
+  void agent.run(config.nodeStatusFrequencyMs, signal);
+  void runLease({ client, clock, log, node: () => node.object }, config.nodeName, config.leaseDurationSeconds, signal);
 }
 
 function createReport(deps: KubeletDeps, components: KubeletComponents, port: number) {

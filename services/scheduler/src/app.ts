@@ -32,7 +32,7 @@ export interface SchedulerConfig {
 }
 
 /** Upstream's defaults of podInitialBackoffSeconds and podMaxBackoffSeconds. */
-const BACKOFF = { initial_ms: 1_000, max_ms: 10_000 };
+const BACKOFF = { initialMs: 1_000, maxMs: 10_000 };
 
 export interface RunningScheduler {
   /** Schedules pods until the signal aborts, because the lease is lost or the process stops. The informers must be running. */

@@ -13,7 +13,7 @@ export interface Framework {
   plugins: readonly { plugin: Plugin; weight: number }[];
   random: Random;
   /** Filtering stops once this percentage of all nodes has proved feasible. 0 means that it depends on the cluster's size. */
-  nodesToScore_percent: number;
+  nodesToScorePercent: number;
 }
 
 interface Running {
@@ -38,7 +38,7 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
   const nominatedName = cycle.pod.status?.nominatedNodeName;
   const nominated = nominatedName && nodes.find(({ name }) => name === nominatedName);
   if (nominated && !verdictOn(nominated)) return chosen(running, nominated, [nominated], 0);
-  const requested = numFeasibleNodesToFind(nodes.length, framework.nodesToScore_percent);
+  const requested = numFeasibleNodesToFind(nodes.length, framework.nodesToScorePercent);
   const feasible: NodeInfo[] = [];
   const rejections = new Map<string, Rejection>();
   const plugins = new Set<string>();
@@ -156,8 +156,8 @@ function selectHost(running: Running[], feasible: NodeInfo[], random: Random): N
  * Returns how many feasible nodes to find before filtering stops, like upstream's percentageOfNodesToScore. If no percentage is given, it
  * falls as the cluster grows.
  */
-function numFeasibleNodesToFind(nodes: number, given_percent: number): number {
+function numFeasibleNodesToFind(nodes: number, givenPercent: number): number {
   if (nodes <= MIN_FEASIBLE_NODES) return nodes;
-  const percent = given_percent || Math.max(MIN_PERCENT, 50 - Math.floor(nodes / 125));
+  const percent = givenPercent || Math.max(MIN_PERCENT, 50 - Math.floor(nodes / 125));
   return Math.max(MIN_FEASIBLE_NODES, Math.floor((nodes * percent) / 100));
 }

@@ -129,7 +129,7 @@ async function campaign(elector: LeaderElector, signal: AbortSignal, lead: (term
 
 function servingPair(certFile: string, keyFile: string, { clock, random }: BaseDeps): KeyPair {
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };
-  const env = { now_ms: clock.now(), random };
+  const env = { nowMs: clock.now(), random };
   const altNames = ["localhost", os.hostname(), "127.0.0.1"];
   return issue(createCa("kube-scheduler-ca", env), { subject: { commonName: os.hostname() }, altNames, usages: ["server"] }, env);
 }

@@ -12,7 +12,7 @@ export interface SchedulerMetrics {
 
 const ATTEMPT_SECONDS = exponentialBuckets(0.001, 2, 15);
 /** From this number of attempts on, pods share one label value. */
-const ATTEMPTS_MAX = 15;
+const MAX_ATTEMPTS = 15;
 
 /** The metrics have the same names, labels and buckets as upstream's. */
 export function createMetrics(pending: () => Record<string, number>): SchedulerMetrics {
@@ -61,6 +61,6 @@ export function createMetrics(pending: () => Record<string, number>): SchedulerM
       attemptDuration.observe({ profile, result }, seconds);
     },
     podScheduled: (attempts, seconds) =>
-      podDuration.observe({ attempts: attempts < ATTEMPTS_MAX ? attempts : `${ATTEMPTS_MAX}+` }, seconds),
+      podDuration.observe({ attempts: attempts < MAX_ATTEMPTS ? attempts : `${MAX_ATTEMPTS}+` }, seconds),
   };
 }

@@ -87,10 +87,10 @@ function selectVictimsOnNode(cycle: Cycle, framework: Framework, node: NodeInfo)
   return { node, victims, violations: victims.filter((pod) => violating.has(pod)).length };
 }
 
-const startedAt_ms = ({ status }: Pod) => (status?.startTime ? Date.parse(status.startTime) : Number.POSITIVE_INFINITY);
+const startedAtMs = ({ status }: Pod) => (status?.startTime ? Date.parse(status.startTime) : Number.POSITIVE_INFINITY);
 
 /** Compares pods by priority, highest first, then by start time, oldest first. */
-const byImportance = (a: Pod, b: Pod) => priority(b) - priority(a) || startedAt_ms(a) - startedAt_ms(b) || 0;
+const byImportance = (a: Pod, b: Pod) => priority(b) - priority(a) || startedAtMs(a) - startedAtMs(b) || 0;
 
 /**
  * Returns the pods whose eviction would violate a PodDisruptionBudget. The pods earlier in the list use up the allowed
@@ -116,8 +116,8 @@ function podsViolatingBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> 
 function cost({ victims, violations }: Preemption): number[] {
   const highest = Math.max(...victims.map(priority));
   const sum = victims.reduce((total, victim) => total + priority(victim) + 2 ** 31, 0);
-  const oldest_ms = Math.min(...victims.filter((victim) => priority(victim) === highest).map(startedAt_ms));
-  return [violations, highest, sum, victims.length, -oldest_ms];
+  const oldestMs = Math.min(...victims.filter((victim) => priority(victim) === highest).map(startedAtMs));
+  return [violations, highest, sum, victims.length, -oldestMs];
 }
 
 function cheaper(a: Preemption, b: Preemption): boolean {

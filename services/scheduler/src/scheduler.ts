@@ -58,7 +58,7 @@ export class Scheduler {
   private readonly preBinds = new PreBinds();
   private rotation = 0;
   /** Start time of the in-flight extender call, or undefined if there is none. */
-  private extenderCallSince_ms: number | undefined;
+  private extenderCallSinceMs: number | undefined;
   private readonly components: SchedulerComponents;
   private readonly deps: Omit<OutcomeDeps, "recorder">;
 
@@ -85,12 +85,12 @@ export class Scheduler {
 
   /** Health check: returns what blocks scheduling, or undefined if nothing does. */
   fault(): string | undefined {
-    const now_ms = this.deps.clock.monotonic();
-    for (const [pod, started_ms] of this.binds) {
-      if (now_ms - started_ms > STUCK_MS) return `the bind of ${pod} has been in flight for ${Math.round((now_ms - started_ms) / 1000)} s`;
+    const nowMs = this.deps.clock.monotonic();
+    for (const [pod, startedMs] of this.binds) {
+      if (nowMs - startedMs > STUCK_MS) return `the bind of ${pod} has been in flight for ${Math.round((nowMs - startedMs) / 1000)} s`;
     }
-    if (this.extenderCallSince_ms !== undefined && now_ms - this.extenderCallSince_ms > STUCK_MS)
-      return `an extender call has been in flight for ${Math.round((now_ms - this.extenderCallSince_ms) / 1000)} s`;
+    if (this.extenderCallSinceMs !== undefined && nowMs - this.extenderCallSinceMs > STUCK_MS)
+      return `an extender call has been in flight for ${Math.round((nowMs - this.extenderCallSinceMs) / 1000)} s`;
     return undefined;
   }
 
@@ -105,17 +105,17 @@ export class Scheduler {
   private run(): void {
     this.wake = undefined;
     this.runScheduled = false;
-    for (let i = 0; i < BURST && this.running && this.extenderCallSince_ms === undefined && this.binds.size < BINDS_LIMIT; i++) {
+    for (let i = 0; i < BURST && this.running && this.extenderCallSinceMs === undefined && this.binds.size < BINDS_LIMIT; i++) {
       const pod = this.components.queue.pop();
       if (!pod) break;
       if (isPodTerminating(pod)) this.skip(pod);
       else this.scheduleOne(pod, this.deps.clock.monotonic());
     }
     // notify() is called when a bind or an extender call completes
-    if (!this.running || this.extenderCallSince_ms !== undefined || this.binds.size >= BINDS_LIMIT) return;
-    const next_ms = this.components.queue.nextWake_ms();
-    if (next_ms === 0) this.notify();
-    else if (next_ms !== undefined && !this.wake) this.wake = this.deps.clock.setTimeout(() => this.run(), next_ms);
+    if (!this.running || this.extenderCallSinceMs !== undefined || this.binds.size >= BINDS_LIMIT) return;
+    const nextMs = this.components.queue.nextWakeMs();
+    if (nextMs === 0) this.notify();
+    else if (nextMs !== undefined && !this.wake) this.wake = this.deps.clock.setTimeout(() => this.run(), nextMs);
   }
 
   private skip(pod: Pod): void {
@@ -124,13 +124,13 @@ export class Scheduler {
   }
 
   /**
-   * @param started_ms when the pod was popped
+   * @param startedMs when the pod was popped
    * @param extenderPlugin the extenders' responses for this pod, if they have been called
    */
-  private scheduleOne(pod: Pod, started_ms: number, extenderPlugin?: Plugin): void {
+  private scheduleOne(pod: Pod, startedMs: number, extenderPlugin?: Plugin): void {
     const { cache, extenders, listers, metrics } = this.components;
     const profile = this.profileOf(pod);
-    const deciding_ms = this.deps.clock.monotonic();
+    const decidingMs = this.deps.clock.monotonic();
     const snapshot = this.components.nominations.apply(cache.snapshot(), pod);
     const cycle: Cycle = { pod, amounts: podAmounts(pod), snapshot, listers };
     const { plugins } = profile.framework;
@@ -141,19 +141,19 @@ export class Scheduler {
     const decision = decide(cycle, framework, this.rotation);
     span?.setAttributes(decisionAttributes(decision));
     span?.end(decision.kind === "failed" ? decision.why : undefined);
-    metrics.algorithm.observe(this.secondsSince(deciding_ms));
+    metrics.algorithm.observe(this.secondsSince(decidingMs));
     if (decision.kind === "failed") {
-      void this.failed(pod, decision.why, started_ms);
+      void this.failed(pod, decision.why, startedMs);
       return;
     }
     if (decision.kind === "none") {
-      metrics.attempted(schedulerOf(pod), "unschedulable", this.secondsSince(started_ms));
+      metrics.attempted(schedulerOf(pod), "unschedulable", this.secondsSince(startedMs));
       this.unschedulable(cycle, { ...profile, framework }, decision);
       return;
     }
     const interested = extenders.filter((extender) => extender.concerns(cycle.amounts.requested));
     if (interested.length > 0 && !extenderPlugin) {
-      void this.runExtenders(interested, cycle, decision.feasible, started_ms);
+      void this.runExtenders(interested, cycle, decision.feasible, startedMs);
       return;
     }
     this.rotation = (this.rotation + decision.evaluated) % snapshot.nodes.length;
@@ -163,12 +163,12 @@ export class Scheduler {
     // If the pod was nominated to another node, that capacity is free for others now.
     const nominated = pod.status?.nominatedNodeName;
     if (nominated && nominated !== decision.node.name) this.components.queue.onClusterEvent("pod-removed");
-    if (reservations.length === 0) void this.bind(pod, decision.node.name, started_ms);
-    else void this.commit(pod, decision.node.name, reservations, started_ms);
+    if (reservations.length === 0) void this.bind(pod, decision.node.name, startedMs);
+    else void this.commit(pod, decision.node.name, reservations, startedMs);
   }
 
-  private secondsSince(start_ms: number): number {
-    return (this.deps.clock.monotonic() - start_ms) / 1000;
+  private secondsSince(startMs: number): number {
+    return (this.deps.clock.monotonic() - startMs) / 1000;
   }
 
   private profileOf(pod: Pod): RunningProfile {
@@ -181,20 +181,20 @@ export class Scheduler {
     extenders: readonly Extender[],
     cycle: Cycle,
     feasible: readonly NodeInfo[],
-    started_ms: number,
+    startedMs: number,
   ): Promise<void> {
     const { queue } = this.components;
     const { pod } = cycle;
-    this.extenderCallSince_ms = this.deps.clock.monotonic();
+    this.extenderCallSinceMs = this.deps.clock.monotonic();
     try {
       const extenderPlugin = await filterAndScoreWithExtenders(extenders, cycle, feasible, this.deps.log);
       if (!this.running) queue.retry(pod);
-      else if (queue.wantsNode(pod)) this.scheduleOne(pod, started_ms, extenderPlugin);
+      else if (queue.wantsNode(pod)) this.scheduleOne(pod, startedMs, extenderPlugin);
       else queue.retry(pod);
     } catch (error) {
-      await this.failed(pod, (error as Error).message, started_ms);
+      await this.failed(pod, (error as Error).message, startedMs);
     } finally {
-      this.extenderCallSince_ms = undefined;
+      this.extenderCallSinceMs = undefined;
       this.notify();
     }
   }
@@ -251,14 +251,14 @@ export class Scheduler {
   private startPreemption({ pod, amounts }: Cycle, deps: OutcomeDeps, candidates: readonly Preemption[]): void {
     const interested = this.components.extenders.filter((extender) => extender.preempt && extender.concerns(amounts.requested));
     if (interested.length === 0) return this.preempt(pod, deps, cheapest(candidates));
-    this.extenderCallSince_ms = this.deps.clock.monotonic();
+    this.extenderCallSinceMs = this.deps.clock.monotonic();
     void processPreemptionWithExtenders(interested, pod, candidates, deps.log)
       .then((agreed) => {
         if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod)) this.preempt(pod, deps, cheapest(agreed));
       })
       .catch((error) => deps.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }))
       .finally(() => {
-        this.extenderCallSince_ms = undefined;
+        this.extenderCallSinceMs = undefined;
         this.notify();
       });
   }
@@ -288,21 +288,21 @@ export class Scheduler {
    * Commits the reservations (PreBind). This may take minutes if a disk must be provisioned, so it doesn't count towards the limit of
    * concurrent binds. Meanwhile the nomination signals to others, such as an autoscaler, that the node is going to be used (KEP-5278).
    */
-  private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], started_ms: number): Promise<void> {
+  private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], startedMs: number): Promise<void> {
     const pod = { ...decided, status: { ...decided.status, nominatedNodeName: nodeName } };
     const nominationWrite = decided.status?.nominatedNodeName === nodeName ? undefined : nominate(this.profileOf(pod).deps, pod, nodeName);
     try {
       await this.preBinds.run(pod, reservations, nominationWrite);
     } catch (error) {
       this.forget(pod);
-      await this.failed(pod, (error as Error).message, started_ms);
+      await this.failed(pod, (error as Error).message, startedMs);
       this.notify();
       return;
     }
-    await this.bind(pod, nodeName, started_ms);
+    await this.bind(pod, nodeName, startedMs);
   }
 
-  private async bind(pod: Pod, nodeName: string, started_ms: number): Promise<void> {
+  private async bind(pod: Pod, nodeName: string, startedMs: number): Promise<void> {
     const { queue, metrics } = this.components;
     this.binds.set(podKey(pod), this.deps.clock.monotonic());
     // The informer may see the binding, and remove the pod from the queue, before the response arrives.
@@ -310,13 +310,13 @@ export class Scheduler {
     try {
       const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(podAmounts(pod).requested));
       await bind(this.profileOf(pod).deps, pod, nodeName, binders);
-      metrics.attempted(schedulerOf(pod), "scheduled", this.secondsSince(started_ms));
-      if (history) metrics.podScheduled(history.attempts, this.secondsSince(history.queued_ms));
+      metrics.attempted(schedulerOf(pod), "scheduled", this.secondsSince(startedMs));
+      if (history) metrics.podScheduled(history.attempts, this.secondsSince(history.queuedMs));
       queue.remove(pod);
     } catch (error) {
       this.forget(pod);
       if (isNotFound(error)) queue.remove(pod);
-      else await this.failed(pod, (error as Error).message, started_ms);
+      else await this.failed(pod, (error as Error).message, startedMs);
     } finally {
       this.binds.delete(podKey(pod));
       this.notify();
@@ -330,8 +330,8 @@ export class Scheduler {
   }
 
   /** Requeues the pod with backoff after an error that is unrelated to the nodes. */
-  private async failed(pod: Pod, why: string, started_ms: number): Promise<void> {
-    this.components.metrics.attempted(schedulerOf(pod), "error", this.secondsSince(started_ms));
+  private async failed(pod: Pod, why: string, startedMs: number): Promise<void> {
+    this.components.metrics.attempted(schedulerOf(pod), "error", this.secondsSince(startedMs));
     this.deps.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
     this.components.queue.retry(pod);
     void this.clearNomination(pod);

@@ -13,8 +13,8 @@ const pod = (name: string, priority = 0): Pod => ({
 function setUp() {
   const clock = new FakeClock();
   const queue = new SchedulingQueue({ clock, random: seededRandom(1) }, (plugin, event) => plugin === "Fit" && event === "pod-removed", {
-    initial_ms: 1_000,
-    max_ms: 10_000,
+    initialMs: 1_000,
+    maxMs: 10_000,
   });
   const fit = new Set(["Fit"]);
   const pop = () => queue.pop()?.metadata.name;
@@ -39,7 +39,7 @@ test("an unschedulable pod waits for an event that its plugins are registered fo
   assert.equal(pop(), "a");
   queue.failed(pod("a"), fit);
   queue.onClusterEvent("pod-removed");
-  assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 2_000]);
+  assert.deepEqual([pop(), queue.nextWakeMs()], [undefined, 2_000]);
   clock.advance(2_000);
   assert.equal(pop(), "a");
 });
@@ -51,7 +51,7 @@ test("the backoff doubles up to ten seconds", () => {
   for (let i = 0; i < 6; i++) {
     pop();
     queue.retry(pod("a"));
-    backoffs.push(queue.nextWake_ms());
+    backoffs.push(queue.nextWakeMs());
     clock.advance(10_000);
   }
   assert.deepEqual(backoffs, [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
@@ -99,7 +99,7 @@ test("requeued pods skip their backoff when no other pod is ready", () => {
   const { queue, pop } = withUnschedulable(pod("a", 1), pod("b", 5));
   assert.equal(pop(), undefined, "nothing has changed yet");
   queue.onClusterEvent("pod-removed");
-  assert.equal(queue.nextWake_ms(), 0);
+  assert.equal(queue.nextWakeMs(), 0);
   queue.set(pod("new"), false);
   assert.deepEqual([pop(), pop(), pop(), pop()], ["new", "b", "a", undefined]);
 });
@@ -109,7 +109,7 @@ test("after a pod has skipped its backoff and failed again, the next one waits b
   queue.onClusterEvent("pod-removed");
   assert.equal(pop(), "a");
   queue.failed(pod("a"), fit);
-  assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 100]);
+  assert.deepEqual([pop(), queue.nextWakeMs()], [undefined, 100]);
   clock.advance(100);
   assert.equal(pop(), "b");
 });
@@ -122,7 +122,7 @@ test("a pod never skips the backoff after an error", () => {
   queue.allowEarly(pod("a"));
   queue.onClusterEvent("pod-removed");
   clock.advance(500);
-  assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 1_500]);
+  assert.deepEqual([pop(), queue.nextWakeMs()], [undefined, 1_500]);
 });
 
 test("a pod that was updated during its attempt is retried without an event", () => {

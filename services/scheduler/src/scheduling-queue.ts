@@ -10,8 +10,8 @@ const BTree = ((BTreeModule as any).default ?? BTreeModule) as typeof import("so
 
 /** Initial and maximum backoff after a failed attempt. */
 export interface QueueBackoff {
-  initial_ms: number;
-  max_ms: number;
+  initialMs: number;
+  maxMs: number;
 }
 /** An unschedulable pod is retried after this time even without any relevant event. */
 const MAX_IN_UNSCHEDULABLE_MS = 5 * 60_000;
@@ -26,8 +26,8 @@ const NO_PLUGIN = "";
 
 type QueueState =
   | { at: "active" }
-  | { at: "backoff"; until_ms: number }
-  | { at: "unschedulable"; since_ms: number; plugins: readonly string[] }
+  | { at: "backoff"; untilMs: number }
+  | { at: "unschedulable"; sinceMs: number; plugins: readonly string[] }
   | { at: "inFlight" };
 
 interface Entry {
@@ -36,7 +36,7 @@ interface Entry {
   order: number;
   state: QueueState;
   /** End of the backoff after the last failure. */
-  until_ms: number;
+  untilMs: number;
   /** Whether the pod may be popped before its backoff expires. This only holds until it is popped. */
   early: boolean;
   /** Whether the last attempt failed with an error. */
@@ -44,7 +44,7 @@ interface Entry {
   /** Whether the pod has changed since it was last popped. */
   changed: boolean;
   /** When the pod entered the queue, on the monotonic clock. */
-  readonly queued_ms: number;
+  readonly queuedMs: number;
   /** How often the pod has been popped. */
   attempts: number;
 }
@@ -65,7 +65,7 @@ export class SchedulingQueue {
   /** The unschedulable pods by each plugin that has rejected them, so that an event only visits those that it may help. */
   private readonly rejectedBy = new Map<string, Set<Entry>>();
   /** No backoff ends before this time. */
-  private firstBackoffEnd_ms = Number.POSITIVE_INFINITY;
+  private firstBackoffEndMs = Number.POSITIVE_INFINITY;
   private readonly backoff: Backoff;
   private readonly clock: Clock;
   private readonly interested: (plugin: string, event: ClusterEvent) => boolean;
@@ -73,7 +73,7 @@ export class SchedulingQueue {
   private readonly recent = new Set<ClusterEvent>();
   private order = 0;
   /** No pod is popped early before this time. */
-  private earlyFrom_ms = 0;
+  private earlyFromMs = 0;
 
   constructor(deps: { clock: Clock; random: Random }, interested: (plugin: string, event: ClusterEvent) => boolean, backoff: QueueBackoff) {
     this.clock = deps.clock;
@@ -90,11 +90,11 @@ export class SchedulingQueue {
         pod,
         order: this.order++,
         state: { at: "inFlight" },
-        until_ms: 0,
+        untilMs: 0,
         early: false,
         errored: false,
         changed: false,
-        queued_ms: this.clock.monotonic(),
+        queuedMs: this.clock.monotonic(),
         attempts: 0,
       };
       this.entries.set(key, fresh);
@@ -131,13 +131,13 @@ export class SchedulingQueue {
   }
 
   /** Returns when a pending pod entered the queue and how often it has been popped, or undefined if it is no longer pending. */
-  history(pod: Pod): Readonly<Pick<Entry, "queued_ms" | "attempts">> | undefined {
+  history(pod: Pod): Readonly<Pick<Entry, "queuedMs" | "attempts">> | undefined {
     return this.entries.get(podKey(pod));
   }
 
   /** Whether the backoff after the pod's last failure is still running. For an in-flight pod this means that it was popped early. */
   isBackingOff(pod: Pod): boolean {
-    return this.clock.monotonic() < (this.entries.get(podKey(pod))?.until_ms ?? 0);
+    return this.clock.monotonic() < (this.entries.get(podKey(pod))?.untilMs ?? 0);
   }
 
   /** Returns the next pod to schedule and marks it as in flight, or returns undefined if none is ready. */
@@ -159,7 +159,7 @@ export class SchedulingQueue {
     const entry = this.recordFailure(pod, false);
     if (!entry) return;
     const names = plugins.size > 0 ? [...plugins] : [NO_PLUGIN];
-    this.move(entry, { at: "unschedulable", since_ms: this.clock.monotonic(), plugins: names });
+    this.move(entry, { at: "unschedulable", sinceMs: this.clock.monotonic(), plugins: names });
     if (entry.changed || [...this.recent].some((event) => names.some((plugin) => this.mayHelp(event, plugin)))) this.requeue(entry);
   }
 
@@ -174,7 +174,7 @@ export class SchedulingQueue {
   /** Requeues an in-flight pod with backoff after an error, such as a failed bind. */
   retry(pod: Pod): void {
     const entry = this.recordFailure(pod, true);
-    if (entry) this.move(entry, { at: "backoff", until_ms: entry.until_ms });
+    if (entry) this.move(entry, { at: "backoff", untilMs: entry.untilMs });
   }
 
   /**
@@ -192,11 +192,11 @@ export class SchedulingQueue {
    * Returns the milliseconds until the next pod becomes ready without an event. Returns 0 if one is ready, undefined if none will
    * be.
    */
-  nextWake_ms(): number | undefined {
+  nextWakeMs(): number | undefined {
     if (this.active.size > 0) return 0;
     const now = this.clock.monotonic();
     let next = Number.POSITIVE_INFINITY;
-    for (const entry of this.waiting.backoff) next = Math.min(next, dueAt(entry), entry.early ? this.earlyFrom_ms : next);
+    for (const entry of this.waiting.backoff) next = Math.min(next, dueAt(entry), entry.early ? this.earlyFromMs : next);
     // The set is in the order of insertion, so its first pod is the next one due.
     for (const entry of this.waiting.unschedulable) {
       next = Math.min(next, dueAt(entry));
@@ -218,15 +218,15 @@ export class SchedulingQueue {
     const entry = this.entries.get(key);
     if (entry?.state.at !== "inFlight") return undefined; // deleted or bound meanwhile
     const now = this.clock.monotonic();
-    if (this.isBackingOff(pod)) this.earlyFrom_ms = now + EARLY_RETRY_DELAY_MS;
+    if (this.isBackingOff(pod)) this.earlyFromMs = now + EARLY_RETRY_DELAY_MS;
     entry.order = this.order++;
-    entry.until_ms = now + this.backoff.next(key);
+    entry.untilMs = now + this.backoff.next(key);
     entry.errored = errored;
     return entry;
   }
 
   private firstEarly(): Entry | undefined {
-    if (this.clock.monotonic() < this.earlyFrom_ms) return undefined;
+    if (this.clock.monotonic() < this.earlyFromMs) return undefined;
     let first: Entry | undefined;
     for (const entry of this.waiting.backoff) {
       if (entry.early && (!first || compare(rank(entry), rank(first)) < 0)) first = entry;
@@ -235,8 +235,8 @@ export class SchedulingQueue {
   }
 
   private requeue(entry: Entry): void {
-    const due = entry.until_ms <= this.clock.monotonic();
-    this.move(entry, due ? { at: "active" } : { at: "backoff", until_ms: entry.until_ms });
+    const due = entry.untilMs <= this.clock.monotonic();
+    this.move(entry, due ? { at: "active" } : { at: "backoff", untilMs: entry.untilMs });
   }
 
   private wake(): void {
@@ -245,11 +245,11 @@ export class SchedulingQueue {
       if (dueAt(entry) > now) break; // the others were added later
       this.move(entry, { at: "active" });
     }
-    if (now < this.firstBackoffEnd_ms) return;
-    this.firstBackoffEnd_ms = Number.POSITIVE_INFINITY;
+    if (now < this.firstBackoffEndMs) return;
+    this.firstBackoffEndMs = Number.POSITIVE_INFINITY;
     for (const entry of this.waiting.backoff) {
       if (dueAt(entry) <= now) this.move(entry, { at: "active" });
-      else this.firstBackoffEnd_ms = Math.min(this.firstBackoffEnd_ms, dueAt(entry));
+      else this.firstBackoffEndMs = Math.min(this.firstBackoffEndMs, dueAt(entry));
     }
   }
 
@@ -262,13 +262,13 @@ export class SchedulingQueue {
     if (state.at === "active") this.active.set(rank(entry), entry);
     else if (state.at !== "inFlight") this.waiting[state.at].add(entry);
     if (state.at === "unschedulable") for (const plugin of state.plugins) getOrInsert(this.rejectedBy, plugin, () => new Set()).add(entry);
-    if (state.at === "backoff") this.firstBackoffEnd_ms = Math.min(this.firstBackoffEnd_ms, state.until_ms);
+    if (state.at === "backoff") this.firstBackoffEndMs = Math.min(this.firstBackoffEndMs, state.untilMs);
   }
 }
 
 function dueAt({ state }: Entry): number {
-  if (state.at === "backoff") return state.until_ms;
-  return state.at === "unschedulable" ? state.since_ms + MAX_IN_UNSCHEDULABLE_MS : 0;
+  if (state.at === "backoff") return state.untilMs;
+  return state.at === "unschedulable" ? state.sinceMs + MAX_IN_UNSCHEDULABLE_MS : 0;
 }
 
 function rank({ pod, order }: Entry): [number, number] {

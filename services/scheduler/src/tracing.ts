@@ -12,5 +12,5 @@ export const podSpan = (clock: Clock, pod: Pod, more?: SpanAttributes): SpanOpti
 export function decisionAttributes(decision: Decision): SpanAttributes {
   if (decision.kind === "failed") return { result: "error" };
   if (decision.kind === "none") return { result: "unschedulable", unschedulable_plugins: [...decision.plugins].join(",") };
-  return { result: "scheduled", "k8s.node.name": decision.node.name, feasible_nodes: decision.feasible.length };
+  return { result: "scheduled", "k8s.node.name": decision.node.name, feasibleNodes: decision.feasible.length };
 }

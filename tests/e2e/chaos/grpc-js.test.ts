@@ -18,7 +18,7 @@ describe("a cluster on grpc-js", () => {
   before(async () => {
     const size = ["--control-planes", "3", "--workers", "0"];
     const options = ["--runtime", "process", "--grpc-transport", "grpc-js", "--timeout", `${TIMEOUT_MS / 1000}`];
-    await cluster.flotilla(["up", ...size, ...options], { timeout_ms: TIMEOUT_MS });
+    await cluster.flotilla(["up", ...size, ...options], { timeoutMs: TIMEOUT_MS });
   });
 
   after(() => cluster.destroy());

@@ -29,7 +29,7 @@ describe("verdicts", () => {
   const rootfs = busyboxRootfs();
 
   before(async () => {
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "3", "--workers", "1"], { timeout_ms: TIMEOUT_MS });
+    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "3", "--workers", "1"], { timeoutMs: TIMEOUT_MS });
     await cluster.flotilla(["image", "add", "busybox:1", "--path", rootfs]);
     await cluster.kubectl("create", "deployment", "db", "--image=busybox:1", "--", "sleep", "9999");
   });
@@ -46,7 +46,7 @@ describe("verdicts", () => {
     const file = join(directory, "experiment.yaml");
     writeFileSync(file, JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "test" }, spec }));
     const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--allow-host-commands", "--report", directory], {
-      timeout_ms: TIMEOUT_MS,
+      timeoutMs: TIMEOUT_MS,
     });
     const names = readdirSync(directory).filter((name) => name.startsWith("test-"));
     const reports = new Map(names.map((name) => [extname(name), readFileSync(join(directory, name), "utf8")]));

@@ -10,7 +10,7 @@ import { until } from "@flotilla/testing";
 import { EtcdClient, waitForEachMember, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster } from "../../../services/etcd/src/testing/processes.ts";
 
-const env = () => ({ now_ms: Date.now(), random: systemRandom });
+const env = () => ({ nowMs: Date.now(), random: systemRandom });
 const _pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
 
 test("members reload rotated server and peer certificates without a restart", async () => {

@@ -14,7 +14,7 @@ import { until } from "@flotilla/testing";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster } from "../../../services/etcd/src/testing/processes.ts";
 
-const env = () => ({ now_ms: Date.now(), random: systemRandom });
+const env = () => ({ nowMs: Date.now(), random: systemRandom });
 const pem = (name: string) => ({ type: name as "pkcs8", format: "pem" as const });
 
 test("users are authenticated by certificate and by signed token on every member, also after restarts and from snapshots", async () => {

@@ -22,7 +22,7 @@ test("a node pulls an image through the proxy, from a mirror that has a certific
   const layer = await layerOf([{ name: "sleep", mode: 0o755 }, readFileSync("/bin/busybox")]);
   registry.push("library/sleeper:1", imageOf([layer], { Cmd: ["/sleep", "9999"] }));
 
-  const env = { now_ms: systemClock.now(), random: systemRandom };
+  const env = { nowMs: systemClock.now(), random: systemRandom };
   const ca = createCa("company", env);
   const identity = issue(ca, { subject: { commonName: MIRROR }, altNames: [MIRROR], usages: ["server"] }, env);
   const targets = new Set<string | undefined>();

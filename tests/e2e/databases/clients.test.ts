@@ -15,7 +15,7 @@ import { debianRootfs, PATH } from "./debian.ts";
 
 const ALL_MODELS: ModelName[] = ["set", "register", "counter", "queue"];
 const USER = 999;
-const WAIT = { timeout_ms: 300_000, interval_ms: 500 };
+const WAIT = { timeoutMs: 300_000, intervalMs: 500 };
 const password = "secret";
 
 describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot needs root" }, () => {
@@ -66,7 +66,7 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
         const connection = await retry(systemClock, WAIT, () => connect({ ...config, tls } as never, context));
         const perform = async (invocation: Invocation) => {
           const { isMismatch, ...result } = await connection.execute(invocation);
-          const times = { invoked_ms: 2 * history.length, completed_ms: 2 * history.length + 1 };
+          const times = { invokedMs: 2 * history.length, completedMs: 2 * history.length + 1 };
           const operation = { ...invocation, ...result, ...times, client, type: isMismatch ? "fail" : "ok" } as ClientOperation;
           history.push(operation);
           generator.observe(operation);

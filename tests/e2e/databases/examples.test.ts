@@ -26,7 +26,7 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
 
   before(async () => {
     rootfs = await debianRootfs();
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"], { timeout_ms: TIMEOUT_MS });
+    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"], { timeoutMs: TIMEOUT_MS });
   });
 
   after(() => cluster.destroy());
@@ -59,7 +59,7 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
     const file = join(EXAMPLES, example);
     await addImagesOf(file);
     const env = { PATH: `${join(kubectl(), "..")}:${process.env["PATH"]}` };
-    const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file], { env, timeout_ms: TIMEOUT_MS });
+    const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file], { env, timeoutMs: TIMEOUT_MS });
     assert.equal(code, exitCode, stdout + stderr);
     assert.equal(await cluster.kubectl("get", "pods,secrets", "-A", "-l", "flotilla.dev/workload", "-o", "name"), "");
     return stdout;

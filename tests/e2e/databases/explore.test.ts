@@ -19,7 +19,7 @@ describe("experiments that nobody has written", { skip: process.getuid?.() !== 0
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), "flotilla-explore-"));
     const rootfs = await debianRootfs();
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"], { timeout_ms: TIMEOUT_MS });
+    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"], { timeoutMs: TIMEOUT_MS });
     for (const image of ["redis:7.0", "postgres:15"])
       await cluster.flotilla(["image", "add", image, "--path", rootfs, "--env", `PATH=${PATH}`]);
     await deploy("redis");
@@ -37,7 +37,7 @@ describe("experiments that nobody has written", { skip: process.getuid?.() !== 0
 
   /** Resolves to what the command has printed. */
   async function chaos(exitCode: number, ...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", ...args], { timeout_ms: TIMEOUT_MS });
+    const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", ...args], { timeoutMs: TIMEOUT_MS });
     assert.equal(code, exitCode, stdout + stderr);
     return stdout;
   }

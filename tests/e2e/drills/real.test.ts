@@ -14,7 +14,7 @@ const COMBINATIONS = 20;
 describe("drills in a real cluster", { skip }, () => {
   const cluster = new TestCluster("d");
   const env = { ...FAST_STARTUP_ENV, PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
-  const drill = (...args: string[]) => cluster.tryFlotilla(["drill", ...args, "--language", "en"], { env, timeout_ms: TIMEOUT_MS });
+  const drill = (...args: string[]) => cluster.tryFlotilla(["drill", ...args, "--language", "en"], { env, timeoutMs: TIMEOUT_MS });
   const view = async (...args: string[]): Promise<DrillView> => JSON.parse((await drill(...args, "-o", "json")).stdout);
   const succeeds = async (...args: string[]) => {
     const { code, stdout, stderr } = await drill(...args);

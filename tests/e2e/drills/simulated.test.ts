@@ -5,7 +5,7 @@ import { planTrials, runTrial, type Trial, trialText } from "@flotilla/drill-run
 import { DrillCluster, drillCatalog } from "../../../learn/playground/src/testing/drill-cluster.ts";
 
 const PLAYGROUND = { controlPlanes: 1, workers: 2, realNodes: false, nodeDisks: false };
-const OPTIONS = { names: [], seed: 1, symptomTimeout_ms: 30_000 };
+const OPTIONS = { names: [], seed: 1, symptomTimeoutMs: 30_000 };
 const COMBINATIONS = 200;
 
 const catalog = drillCatalog();
@@ -15,7 +15,7 @@ function prove(trial: Trial): void {
   test(trial.title, async () => {
     const current = cluster ?? (await DrillCluster.start(catalog));
     cluster = undefined; // a failed trial may leave it broken
-    const result = await current.until(runTrial(current.env, trial, OPTIONS.symptomTimeout_ms));
+    const result = await current.until(runTrial(current.env, trial, OPTIONS.symptomTimeoutMs));
     assert.equal(result.problem, undefined, trialText(result));
     cluster = current;
   });

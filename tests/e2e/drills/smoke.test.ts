@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { describeCluster, planTrials, runTrial, trialText } from "@flotilla/drill-runner/core";
 import { DrillCluster, drillCatalog } from "../../../learn/playground/src/testing/drill-cluster.ts";
 
-const OPTIONS = { names: ["service-selector"], seed: 1, only: "solution", symptomTimeout_ms: 2000 } as const;
+const OPTIONS = { names: ["service-selector"], seed: 1, only: "solution", symptomTimeoutMs: 2000 } as const;
 
 test("there are at least 60 causes, a third of them on nodes and in the control plane, and each symptom has one", () => {
   const { causes, symptoms } = drillCatalog();
@@ -18,6 +18,6 @@ test("the drills' files are valid, and a cause breaks the application until it i
   const { size } = await cluster.until(describeCluster(cluster.env));
   const [trial] = planTrials(cluster.env.catalog, size, OPTIONS).trials;
   assert.ok(trial);
-  const result = await cluster.until(runTrial(cluster.env, trial, OPTIONS.symptomTimeout_ms));
+  const result = await cluster.until(runTrial(cluster.env, trial, OPTIONS.symptomTimeoutMs));
   assert.equal(result.problem, undefined, trialText(result));
 });

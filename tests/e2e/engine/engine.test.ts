@@ -21,7 +21,7 @@ describe("a cluster in a Docker engine that is isolated from the client", { conc
   const cwd = join(engine.dir, "empty");
   const kubeconfig = join(engine.dir, "kubeconfig.yaml");
   const env = { FLOTILLA_FAILOVER: "fast" };
-  const compose = (...args: string[]) => engine.run("docker-compose", args, { cwd, env, timeout_ms: 5 * MINUTE_MS });
+  const compose = (...args: string[]) => engine.run("docker-compose", args, { cwd, env, timeoutMs: 5 * MINUTE_MS });
   const flotilla = (...args: string[]) => compose("exec", "-T", "flotilla", "flotilla", ...args);
   const kubectl = (...args: string[]) =>
     engine.run(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { KUBECONFIG: kubeconfig, ...clients.FAST_STARTUP_ENV } });
@@ -32,7 +32,7 @@ describe("a cluster in a Docker engine that is isolated from the client", { conc
     await engine.start(PORTS);
     // Building the image may need Internet access.
     const build = { DOCKER_HOST: engine.host, KUBECTL: clients.kubectl() };
-    await ok("sh", ["deploy/build-image.sh", IMAGE], { env: build, timeout_ms: 10 * MINUTE_MS });
+    await ok("sh", ["deploy/build-image.sh", IMAGE], { env: build, timeoutMs: 10 * MINUTE_MS });
   });
   after(() => engine.stop());
 

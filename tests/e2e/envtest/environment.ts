@@ -110,7 +110,7 @@ function startServer([command = "", ...args]: string[], env: Options["env"]): Se
 
 /** Fills the certificate directory, and returns the path of an administrator's kubeconfig. */
 function writeCredentials(certDir: string, server: string): string {
-  const env = { now_ms: Date.now(), random: systemRandom };
+  const env = { nowMs: Date.now(), random: systemRandom };
   const servingCa = createCa("envtest-environment", env);
   const clientCa = createCa("envtest-environment", env);
   const signer = createCa("envtest-environment", env);

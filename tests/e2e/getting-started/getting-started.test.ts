@@ -37,7 +37,7 @@ test("the commands of the getting started guide work on Linux", async (t) => {
     rmSync(rootfs, { recursive: true, force: true });
   });
   const env = { FLOTILLA_HOME: cluster.stateDir, KUBECONFIG: cluster.kubeconfig, KUBECTL: kubectl(), no_proxy: "localhost" };
-  const shell = (command: string) => ok("bash", ["-c", `kubectl() { "$KUBECTL" "$@"; }; ${command}`], { env, timeout_ms: 1_200_000 });
+  const shell = (command: string) => ok("bash", ["-c", `kubectl() { "$KUBECTL" "$@"; }; ${command}`], { env, timeoutMs: 1_200_000 });
 
   const [start, ...commands] = commandsOf("On Linux");
   assert.equal(start, "npm start");

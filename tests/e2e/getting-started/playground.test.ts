@@ -18,7 +18,7 @@ before(async () => {
   const { simulator } = playground;
   const jq = await localJq();
   const first = new Typist(playground, jq);
-  const pass = (time_ms: number) => simulator.run(time_ms, () => {});
+  const pass = (timeMs: number) => simulator.run(timeMs, () => {});
   /** Acts for the user while a command runs. */
   let react = () => {};
   bugs = () => simulator.linesOf(BUG_LOG);
@@ -47,8 +47,8 @@ before(async () => {
       return command;
     },
     async waitUntil(what, condition) {
-      for (let waited_ms = 0; !condition(); waited_ms += STEP_MS) {
-        if (waited_ms > TIMEOUT_MS) assert.fail(what());
+      for (let waitedMs = 0; !condition(); waitedMs += STEP_MS) {
+        if (waitedMs > TIMEOUT_MS) assert.fail(what());
         await pass(STEP_MS);
         react();
       }

@@ -36,7 +36,7 @@ before(async () => {
   for (const [name, text] of Object.entries(PROGRAMS)) writeFileSync(join(bin, name), text, { mode: 0o755 });
   writeFileSync(join(cluster.home, "variables"), "");
   const images = await buildStandIns(cluster.home);
-  await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "2"], { timeout_ms: 900_000 });
+  await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "2"], { timeoutMs: 900_000 });
   for (const { name, rootfs, command } of images)
     await cluster.flotilla(["image", "add", name, "--path", rootfs, "--env", "PATH=/bin", ...command.map((word) => `--cmd=${word}`)]);
 });

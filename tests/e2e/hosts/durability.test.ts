@@ -10,7 +10,7 @@ import { type Host, Lan } from "./lan.ts";
 
 const ENDPOINT = "cluster.test";
 /** How long two hosts are partitioned. */
-const PARTITION_S = Number(process.env["CUT_SECONDS"] ?? 300);
+const PARTITION_SECONDS = Number(process.env["CUT_SECONDS"] ?? 300);
 const RECOVERY_MS = 300_000;
 
 describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
@@ -75,14 +75,14 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
     await Promise.all(writers);
   });
 
-  test(`survive a partition of two hosts for ${PARTITION_S} s`, async () => {
-    success(await at("berlin").flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", `${PARTITION_S}s`));
+  test(`survive a partition of two hosts for ${PARTITION_SECONDS} s`, async () => {
+    success(await at("berlin").flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", `${PARTITION_SECONDS}s`));
     const before = acknowledged.size;
     await eventually("writes continue", () => acknowledged.size > before + 5);
     await eventually(
       "the link works again",
       () => at("berlin").sh(`busybox ping -c 1 -W 2 ${at("madrid").address}`),
-      PARTITION_S * 1000 + RECOVERY_MS,
+      PARTITION_SECONDS * 1000 + RECOVERY_MS,
     );
     await assertNoLostWrites();
   });

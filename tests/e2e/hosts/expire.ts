@@ -11,7 +11,7 @@ export async function expire(host: Host, name: string): Promise<void> {
   const read = (file: string) => host.sh(`cat ${PKI_DIR}/${file}`);
   const signer = name.includes("etcd") ? "etcd/ca" : "ca";
   const ca = { cert: await read(`${signer}.crt`), key: await read(`${signer}.key`) };
-  const env = { now_ms: systemClock.now() - 395 * DAY_MS, random: systemRandom };
+  const env = { nowMs: systemClock.now() - 395 * DAY_MS, random: systemRandom };
   const { cert, key } = reissue(ca, new X509Certificate(await read(`${name}.crt`)), env);
   for (const [extension, stdin] of Object.entries({ crt: cert, key })) await host.sh(`cat > ${PKI_DIR}/${name}.${extension}`, { stdin });
 }

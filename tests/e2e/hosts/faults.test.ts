@@ -73,12 +73,12 @@ describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getui
   });
 
   test("packets between hosts can be delayed", async () => {
-    const roundTrip_ms = async () => Number(/= [\d.]+\/([\d.]+)/.exec(await berlin.sh(`busybox ping -c 3 ${madrid.address}`))?.[1]);
+    const roundTripMs = async () => Number(/= [\d.]+\/([\d.]+)/.exec(await berlin.sh(`busybox ping -c 3 ${madrid.address}`))?.[1]);
     await flotilla("chaos", "inject", "delay", "berlin", "madrid", "--latency", "100ms", "--for", "20s");
-    assert.ok((await roundTrip_ms()) >= 200, "each direction takes 100 ms longer");
+    assert.ok((await roundTripMs()) >= 200, "each direction takes 100 ms longer");
     assert.match(await flotilla("chaos", "ls"), /berlin: packets: \d+ delayed; madrid: packets: \d+ delayed/);
     await flotilla("chaos", "stop", "--all");
-    assert.ok((await roundTrip_ms()) < 200);
+    assert.ok((await roundTripMs()) < 200);
   });
 
   test("a component on another host can be killed", async () => {

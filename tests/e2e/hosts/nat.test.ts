@@ -82,12 +82,12 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
     assert.match(await kube("logs web-ben"), /20\+0 records out/);
     const forward = `${kubectl()} --kubeconfig=/etc/kubernetes/admin.conf port-forward pod/web-ben 18080:8080 >/dev/null & `;
     const sendRequest = "until busybox wget -q -O - http://127.0.0.1:18080/; do sleep 0.2; done; kill $!";
-    assert.equal(await berlin.sh(forward + sendRequest, { timeout_ms: 60_000 }), "web-ben\n");
+    assert.equal(await berlin.sh(forward + sendRequest, { timeoutMs: 60_000 }), "web-ben\n");
     await eventually("kubectl top", async () => /^ben +\d+m/m.test(await kube("top node")));
   });
 
   test("the API server calls a webhook that runs there", async () => {
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     const ca = createCa("webhook", env);
     const { cert, key } = issue(ca, { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] }, env);
     const dirs = ["/lib", "/lib64", "/usr", "/var/lib/flotilla/install"];

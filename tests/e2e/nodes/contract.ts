@@ -124,9 +124,14 @@ function processContract(cluster: ContractCluster): void {
 }
 
 /** Connects from one node to the kubelet of another. curl exits with 7 if it is refused, and with 28 if nothing answers. */
-export async function connect(cluster: Pick<ContractCluster, "flotilla">, from: string, to: string, timeout_s: number): Promise<number> {
+export async function connect(
+  cluster: Pick<ContractCluster, "flotilla">,
+  from: string,
+  to: string,
+  timeoutSeconds: number,
+): Promise<number> {
   const address = (await commandsOf(cluster).node(to))?.address;
-  const curl = `curl --insecure --silent --max-time ${timeout_s} https://${address}:10250`;
+  const curl = `curl --insecure --silent --max-time ${timeoutSeconds} https://${address}:10250`;
   return (await cluster.flotilla(["ssh", from, curl])).code;
 }
 

@@ -42,7 +42,7 @@ describe("the Compose profile monitoring", { concurrency: 1, skip: PROMETHEUS ==
   };
   let dir = "";
   const options = () => ["-f", join(ROOT, "docker-compose.yml"), "-f", join(dir, "stand-ins.yml"), "--profile", "monitoring"];
-  const compose = (...args: string[]) => ok("docker-compose", [...options(), ...args], { env, timeout_ms: STARTUP_TIMEOUT_MS });
+  const compose = (...args: string[]) => ok("docker-compose", [...options(), ...args], { env, timeoutMs: STARTUP_TIMEOUT_MS });
   const kubectl = (...args: string[]) => compose("exec", "-T", "flotilla", "kubectl", ...args);
   const ask = async (path: string) =>
     JSON.parse(await (await fetch(`http://127.0.0.1:${env["FLOTILLA_PROMETHEUS_PORT"]}/api/v1/${path}`)).text());

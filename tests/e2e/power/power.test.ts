@@ -135,10 +135,10 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
       assert.match((await cluster.json("get", "pod", name)).status.message, new RegExp(`low on resource: ${resource}`));
       await cluster.fastKubectl("delete", "pod", name);
     };
-    const spare_mib = Math.floor((await statsOf("worker1")).memory.availableBytes / MIB) - 50;
-    await evicts("memory", `dd if=/dev/zero bs=${spare_mib}M count=1 | sleep 9999`, "memory");
-    const free_mib = Math.floor((await statsOf("worker1")).fs.availableBytes / MIB) - 20;
-    await evicts("disk", `dd if=/dev/zero of=/tmp/big bs=1M count=${free_mib}`, "ephemeral-storage");
+    const spareMib = Math.floor((await statsOf("worker1")).memory.availableBytes / MIB) - 50;
+    await evicts("memory", `dd if=/dev/zero bs=${spareMib}M count=1 | sleep 9999`, "memory");
+    const freeMib = Math.floor((await statsOf("worker1")).fs.availableBytes / MIB) - 20;
+    await evicts("disk", `dd if=/dev/zero of=/tmp/big bs=1M count=${freeMib}`, "ephemeral-storage");
     assert.deepEqual([await condition("worker2", "MemoryPressure"), await condition("worker2", "DiskPressure")], ["False", "False"]);
   });
 

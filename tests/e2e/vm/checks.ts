@@ -65,9 +65,9 @@ export function faultTests(started: () => VmCluster, { hasDisks }: { hasDisks: b
     const cluster = started();
     const address = await cluster.fastKubectl("get", "node", "worker1", "-o", "jsonpath={.status.addresses[0].address}");
     // curl exits with 28 if nothing answers.
-    const reach = async (timeout_s: number) => {
-      const curl = `curl --insecure --silent --max-time ${timeout_s} https://${address}:10250`;
-      return (await run(...cluster.command(["ssh", "cp1", curl]), { timeout_ms: TIMEOUT_MS })).code;
+    const reach = async (timeoutSeconds: number) => {
+      const curl = `curl --insecure --silent --max-time ${timeoutSeconds} https://${address}:10250`;
+      return (await run(...cluster.command(["ssh", "cp1", curl]), { timeoutMs: TIMEOUT_MS })).code;
     };
     await cluster.flotilla(["chaos", "inject", "cut", "worker1", "cp1", "--for", "30m"]);
     assert.equal(await reach(2), 28);

@@ -29,11 +29,11 @@ export class VmCluster extends TestCluster {
   }
 
   override flotilla(args: string[], options: RunOptions = {}): Promise<string> {
-    return super.flotilla(args, { timeout_ms: TIMEOUT_MS, ...options });
+    return super.flotilla(args, { timeoutMs: TIMEOUT_MS, ...options });
   }
 
   override tryFlotilla(args: string[], options: RunOptions = {}): Promise<Result> {
-    return super.tryFlotilla(args, { timeout_ms: TIMEOUT_MS, ...options });
+    return super.tryFlotilla(args, { timeoutMs: TIMEOUT_MS, ...options });
   }
 
   /** Runs a script in the VM, as the cluster's user. */

@@ -105,5 +105,5 @@ async function mmdebstrap(architecture: Architecture, args: readonly string[], c
     ...["doc", "info", "locale", "man"].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
   ];
   // In a mount namespace of its own, an interrupted build leaves no mounts.
-  await ok("unshare", ["--mount", ...emulation, "mmdebstrap", ...options, ...args], { cwd, timeout_ms: BUILD_TIMEOUT_MS });
+  await ok("unshare", ["--mount", ...emulation, "mmdebstrap", ...options, ...args], { cwd, timeoutMs: BUILD_TIMEOUT_MS });
 }

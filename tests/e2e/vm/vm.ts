@@ -42,7 +42,7 @@ export class Vm {
 
   /** Resolves to the output of a script. @throws Error if one of its commands fails */
   async run(user: string, script: string): Promise<string> {
-    return (await ok(...this.ssh(user, `set -e; ${script}`), { timeout_ms: TIMEOUT_MS })).trim();
+    return (await ok(...this.ssh(user, `set -e; ${script}`), { timeoutMs: TIMEOUT_MS })).trim();
   }
 }
 

@@ -25,10 +25,10 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
   const script = (name: string): string => join(ROOT, "deploy/github-action", name);
 
   const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "flotilla"], {
-    timeout_ms: 300_000,
+    timeoutMs: 300_000,
   });
   const inputs = { INPUT_VERSION: join(ROOT, packed.trim()), INPUT_NAME: "action", INPUT_WORKERS: "1", INPUT_RUNTIME: "process" };
-  await ok(process.execPath, [script("main.mjs")], { env: { ...env, ...inputs }, timeout_ms: 400_000 });
+  await ok(process.execPath, [script("main.mjs")], { env: { ...env, ...inputs }, timeoutMs: 400_000 });
   try {
     const { KUBECONFIG = "" } = exported("GITHUB_ENV");
     assert.equal(exported("GITHUB_OUTPUT")["kubeconfig"], KUBECONFIG);
@@ -37,7 +37,7 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
     assert.match(await ok(flotilla, ["kill", "kubelet@worker1"]), /^killed kubelet-worker1/);
   } finally {
     const state = Object.fromEntries(Object.entries(exported("GITHUB_STATE")).map(([name, value]) => [`STATE_${name}`, value]));
-    await ok(process.execPath, [script("cleanup.mjs")], { env: { ...env, ...state }, timeout_ms: 120_000 });
+    await ok(process.execPath, [script("cleanup.mjs")], { env: { ...env, ...state }, timeoutMs: 120_000 });
   }
   assert.ok(!existsSync(join(dir, "flotilla-action/state/action")), "the cluster is still there");
 });

@@ -36,7 +36,7 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: skipReason()
   await debianImage(IMAGES.debian, dir);
   await nodeImage(IMAGES.node, IMAGES.debian, dir);
   const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "flotilla"], {
-    timeout_ms: 300_000,
+    timeoutMs: 300_000,
   });
   const file = basename(packed.trim());
   const scripts = { test: "kubectl create configmap colors --from-literal=apple=green" };

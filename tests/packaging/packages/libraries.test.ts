@@ -22,14 +22,14 @@ const fileOf = (name: string): string => `${name}-example.ts`;
 
 before(async () => {
   const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "@flotilla"], {
-    timeout_ms: 300_000,
+    timeoutMs: 300_000,
   });
   const files = packed
     .trim()
     .split("\n")
     .map((file) => join(ROOT, file));
   writeFileSync(join(dir, "package.json"), JSON.stringify({ private: true, type: "module" }));
-  await ok("npm", ["install", "--silent", "--no-audit", ...files, TESTCONTAINERS], { cwd: dir, timeout_ms: 400_000 });
+  await ok("npm", ["install", "--silent", "--no-audit", ...files, TESTCONTAINERS], { cwd: dir, timeoutMs: 400_000 });
   api = await BenchApiServer.start();
   writeFileSync(kubeconfig, kubeconfigOf(api));
 });

@@ -16,7 +16,7 @@ const withImage = (code: string): string => code.replace("new FlotillaContainer(
 
 describe("the examples of the Testcontainers module start a cluster, use it and remove it", { concurrency: 1 }, () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-testcontainers-"));
-  before(async () => void (await ok("sh", [join(ROOT, "deploy/build-image.sh"), IMAGE], { timeout_ms: 300_000 })));
+  before(async () => void (await ok("sh", [join(ROOT, "deploy/build-image.sh"), IMAGE], { timeoutMs: 300_000 })));
   afterEach(async () => {
     const left = await ok("docker", ["ps", "--all", "--quiet", `--filter=ancestor=${IMAGE}`]);
     assert.equal(left, "", "the example has left a container behind");
@@ -31,7 +31,7 @@ describe("the examples of the Testcontainers module start a cluster, use it and 
     const { code, output } = readmeExample(join(ROOT, "packages/testcontainers/README.md"));
     writeFileSync(join(dir, "example.ts"), withImage(code));
     const env = { TESTCONTAINERS_RYUK_DISABLED };
-    assert.equal(await ok(process.execPath, ["example.ts"], { cwd: dir, env, timeout_ms: 300_000 }), output);
+    assert.equal(await ok(process.execPath, ["example.ts"], { cwd: dir, env, timeoutMs: 300_000 }), output);
   });
 
   test("the Jest example, with the packed package", async () => {

@@ -15,12 +15,12 @@ export class ApiAccess {
   private readonly server: URL;
   private readonly identity: { ca: Buffer; cert: Buffer; key: Buffer };
   readonly agent: Agent;
-  private readonly timeout_ms: number;
+  private readonly timeoutMs: number;
 
   /** @param connections how many calls are made at a time. Further ones wait */
-  constructor(kubeconfig: string, { connections = 1, timeout_ms = 2000 } = {}) {
+  constructor(kubeconfig: string, { connections = 1, timeoutMs = 2000 } = {}) {
     this.agent = new Agent({ keepAlive: true, maxSockets: connections });
-    this.timeout_ms = timeout_ms;
+    this.timeoutMs = timeoutMs;
     const config = parse(readFileSync(kubeconfig, "utf8"));
     const { cluster } = config.clusters[0];
     const { user } = config.users[0];
@@ -44,7 +44,7 @@ export class ApiAccess {
           agent: this.agent,
           ...this.identity,
           headers: { "content-type": method === "PATCH" ? MERGE : "application/json", accept: "application/json" },
-          timeout: this.timeout_ms,
+          timeout: this.timeoutMs,
         },
         (res) => {
           const chunks: Buffer[] = [];

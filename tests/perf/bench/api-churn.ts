@@ -2,7 +2,7 @@
 // and etcd must not grow. The arguments are the minutes and the concurrency:
 //   npm run bench -- api-churn 60 8
 import { Pool } from "./api-client.ts";
-import { memory_mb } from "./api-load.ts";
+import { memoryMb } from "./api-load.ts";
 import { BenchApiServer } from "./api-server.ts";
 import { watchDelays } from "./api-watchers.ts";
 import { median, round } from "./measure.ts";
@@ -17,27 +17,27 @@ const MERGE = "application/merge-patch+json";
 /** Records the resident memory of a process over time. */
 class Memory {
   private readonly pid: number;
-  private readonly samples_mb: number[] = [];
+  private readonly samplesMb: number[] = [];
 
   constructor(pid: number) {
     this.pid = pid;
   }
 
   sample(): void {
-    this.samples_mb.push(memory_mb(this.pid));
+    this.samplesMb.push(memoryMb(this.pid));
   }
 
   /** Returns the statistics without the first quarter, in which caches and the heap grow to their normal size. */
   stats(): Record<string, number> {
-    const { samples_mb } = this;
-    const quarter = Math.ceil(samples_mb.length / 4);
-    const second = samples_mb.slice(quarter, 2 * quarter);
-    const last = samples_mb.slice(-quarter);
+    const { samplesMb } = this;
+    const quarter = Math.ceil(samplesMb.length / 4);
+    const second = samplesMb.slice(quarter, 2 * quarter);
+    const last = samplesMb.slice(-quarter);
     return {
-      secondQuarter_mb: round(median(second), 0),
-      lastQuarter_mb: round(median(last), 0),
-      max_mb: round(Math.max(...samples_mb), 0),
-      growth_mb: round(median(last) - median(second), 0),
+      secondQuarterMb: round(median(second), 0),
+      lastQuarterMb: round(median(last), 0),
+      maxMb: round(Math.max(...samplesMb), 0),
+      growthMb: round(median(last) - median(second), 0),
     };
   }
 }
@@ -67,7 +67,7 @@ export default async function churn(args: string[]): Promise<Record<string, unkn
     return {
       minutes,
       calls,
-      per_s: round(calls / (minutes * 60), 0),
+      perSecond: round(calls / (minutes * 60), 0),
       apiServer: memories.apiServer.stats(),
       store: memories.store.stats(),
     };

@@ -10,7 +10,7 @@ const running = (): string[] =>
     .filter((line) => /apiserver|etcd-source-/.test(line));
 
 test("an API server that isn't ready in time leaves no process behind", async () => {
-  await assert.rejects(BenchApiServer.start({ store: "source", limit_ms: 1 }), (error: Error) => {
+  await assert.rejects(BenchApiServer.start({ store: "source", limitMs: 1 }), (error: Error) => {
     assert.match(error.message, /^the API server isn't ready after 1 ms/);
     return true;
   });

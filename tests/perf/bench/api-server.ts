@@ -16,10 +16,10 @@ const ROOT = join(import.meta.dirname, "../../..");
  * and KUBE_APISERVER is the path of upstream's binary if it is not on the PATH.
  */
 const { BENCH_DIST = join(ROOT, "dist"), BENCH_NODE_ARGS = "", KUBE_APISERVER = "kube-apiserver" } = process.env;
-const STOP_MS_MAX = 5_000;
+const MAX_STOP_MS = 5_000;
 /** How much of a server's log an error message shows. */
 const LOG_LINES = 5;
-const READY_MS_MAX = 120_000;
+const MAX_READY_MS = 120_000;
 
 /** Our API server, or upstream's kube-apiserver if it is installed. */
 export type Program = "ours" | "upstream";
@@ -43,35 +43,35 @@ export interface BenchOptions {
   /** The size of the cluster, which determines the heap limits of our API servers. */
   nodes?: number;
   /** How long the API servers may take until they are ready. */
-  limit_ms?: number;
+  limitMs?: number;
 }
 
 export class BenchApiServer {
-  readonly ready_ms: number;
+  readonly readyMs: number;
   readonly dir: string;
   readonly identity: Identity;
   private readonly etcd: EtcdCluster;
   private readonly replicas: Replica[];
 
-  private constructor(etcd: EtcdCluster, replicas: Replica[], ready_ms: number) {
+  private constructor(etcd: EtcdCluster, replicas: Replica[], readyMs: number) {
     const file = (name: string) => readFileSync(join(etcd.dir, name));
     this.etcd = etcd;
     this.dir = etcd.dir;
     this.replicas = replicas;
-    this.ready_ms = ready_ms;
+    this.readyMs = readyMs;
     this.identity = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
   }
 
   /** @throws Error with the tail of a server's log if it isn't ready in time. All processes are stopped in that case */
   static async start(options: BenchOptions = {}): Promise<BenchApiServer> {
-    const { program = "ours", store: kind = "bundle", replicas: count = 1, flags = [], nodes = 0, limit_ms = READY_MS_MAX } = options;
+    const { program = "ours", store: kind = "bundle", replicas: count = 1, flags = [], nodes = 0, limitMs = MAX_READY_MS } = options;
     const etcd = await EtcdCluster.start(kind, 1);
     const replicas: Replica[] = [];
     try {
       writeCertificates(etcd.dir);
       const started = performance.now();
       for (let i = 0; i < count; i++) replicas.push(await startReplica(etcd, i, program, flags, nodes));
-      await Promise.all(replicas.map((replica) => untilReady(replica, limit_ms)));
+      await Promise.all(replicas.map((replica) => untilReady(replica, limitMs)));
       return new BenchApiServer(etcd, replicas, performance.now() - started);
     } catch (error) {
       await stopAll(replicas, etcd);
@@ -107,7 +107,7 @@ async function stopAll(replicas: readonly Replica[], etcd: EtcdCluster): Promise
     replicas.map(({ process: child }) => {
       if (hasExited(child)) return undefined;
       const exited = new Promise((resolve) => child.once("exit", resolve));
-      const limit = setTimeout(() => child.kill("SIGKILL"), STOP_MS_MAX);
+      const limit = setTimeout(() => child.kill("SIGKILL"), MAX_STOP_MS);
       child.kill("SIGTERM");
       return exited.finally(() => clearTimeout(limit));
     }),
@@ -163,7 +163,7 @@ function nodeFlags(): string[] {
 }
 
 function writeCertificates(dir: string): void {
-  const env = { now_ms: Date.now(), random: systemRandom };
+  const env = { nowMs: Date.now(), random: systemRandom };
   const cas = createClusterCas(env);
   const { apiserver } = issueControlPlane(cas, { node: "cp1", address: "127.0.0.1", extra: ["localhost"] }, env);
   const admin = issueAdmin(cas, env);
@@ -179,9 +179,9 @@ function writeCertificates(dir: string): void {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
 }
 
-async function untilReady({ port, process: child, log }: Replica, limit_ms: number): Promise<void> {
+async function untilReady({ port, process: child, log }: Replica, limitMs: number): Promise<void> {
   const agent = new Agent({ rejectUnauthorized: false });
-  for (const end = performance.now() + limit_ms; ; ) {
+  for (const end = performance.now() + limitMs; ; ) {
     const code = await new Promise<number>((resolve) => {
       const probe = request({ host: "127.0.0.1", port, path: "/readyz", agent }, (response) => {
         response.resume();
@@ -192,7 +192,7 @@ async function untilReady({ port, process: child, log }: Replica, limit_ms: numb
     });
     if (code === 200) return agent.destroy();
     if (hasExited(child) || performance.now() > end) {
-      const why = hasExited(child) ? "has ended" : `isn't ready after ${limit_ms} ms`;
+      const why = hasExited(child) ? "has ended" : `isn't ready after ${limitMs} ms`;
       throw new Error(`the API server ${why}:\n${readFileSync(log, "utf8").trimEnd().split("\n").slice(-LOG_LINES).join("\n")}`);
     }
     await new Promise((resolve) => setTimeout(resolve, 10));

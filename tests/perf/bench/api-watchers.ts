@@ -5,7 +5,7 @@ import { connectReading, type Identity } from "./api-client.ts";
 
 /** Measures the time from sending the create request of an object named o-N to reading its event. */
 export async function watchDelays(ports: readonly number[], identity: Identity, path: string, count: number): Promise<Watchers> {
-  const delays_ms: number[] = [];
+  const delaysMs: number[] = [];
   const read = () => {
     let rest = "";
     return (chunk: Buffer) => {
@@ -15,16 +15,16 @@ export async function watchDelays(ports: readonly number[], identity: Identity, 
       for (const line of lines) {
         const at = line.indexOf('"sent":"') + 8;
         if (at < 8 || !line.includes('"name":"o-')) continue;
-        delays_ms.push(now - Number(line.slice(at, line.indexOf('"', at))));
+        delaysMs.push(now - Number(line.slice(at, line.indexOf('"', at))));
       }
     };
   };
   const sockets = await open(ports, identity, path, count, read);
-  return { delays_ms, stop: () => sockets.forEach((socket) => void socket.destroy()) };
+  return { delaysMs, stop: () => sockets.forEach((socket) => void socket.destroy()) };
 }
 
 export interface Watchers {
-  readonly delays_ms: readonly number[];
+  readonly delaysMs: readonly number[];
   stop(): void;
 }
 

@@ -4,7 +4,7 @@
 //   npm run bench -- api [etcd] [create get patch list labels delete alone scale idle]
 import { realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
 import { type Identity, Pool } from "./api-client.ts";
-import { figures, type Load, load, type Measured, memory_mb } from "./api-load.ts";
+import { figures, type Load, load, type Measured, memoryMb } from "./api-load.ts";
 import { BenchApiServer, type BenchOptions, type Program, upstreamVersion } from "./api-server.ts";
 import { idleConnections, idleStreams, watchDelays } from "./api-watchers.ts";
 import { medians, percentile, round } from "./measure.ts";
@@ -28,7 +28,7 @@ const NAMESPACE = "/api/v1/namespaces/default/configmaps";
 const AGAIN = "/api/v1/namespaces/kube-node-lease/configmaps";
 const DATA = { payload: "x".repeat(900) };
 const MERGE = "application/merge-patch+json";
-const GOALS = { ratioOfEachRate: ">= 3", idleWatchesOnHttp2_mb: "<= 200" };
+const GOALS = { ratioOfEachRate: ">= 3", idleWatchesOnHttp2Mb: "<= 200" };
 
 export default async function api(args: string[] = []): Promise<Record<string, unknown>> {
   const store = args[0] === "etcd" ? "etcd" : "bundle";
@@ -60,8 +60,8 @@ function ratios(ours: Metrics, upstream: Metrics): Metrics {
   for (const [name, flotillaValue] of Object.entries(ours)) {
     const other = upstream[name];
     if (typeof flotillaValue === "object") out[name] = ratios(flotillaValue as Metrics, other as Metrics);
-    else if (name.endsWith("_per_s") || name === "per_s") out[name] = round(Number(flotillaValue) / Number(other));
-    else if (name.endsWith("_ms") || name.endsWith("_mb")) out[name] = round(Number(other) / Number(flotillaValue));
+    else if (name.endsWith("PerSecond") || name === "perSecond") out[name] = round(Number(flotillaValue) / Number(other));
+    else if (name.endsWith("Ms") || name.endsWith("Mb")) out[name] = round(Number(other) / Number(flotillaValue));
   }
   return out;
 }
@@ -75,7 +75,7 @@ async function oneServer(which: BenchOptions, isSelected: (phase: string) => boo
   const server = await BenchApiServer.start(which);
   const { ports, pids, identity } = server;
   const options: Load = { workers: CONNECTIONS, seconds: SECONDS, pids };
-  const out: Record<string, unknown> = { ready_ms: round(server.ready_ms, 0) };
+  const out: Record<string, unknown> = { readyMs: round(server.readyMs, 0) };
   const pool = await Pool.open(ports, identity, CONNECTIONS);
   try {
     if (isSelected("list")) {
@@ -99,7 +99,7 @@ async function oneServer(which: BenchOptions, isSelected: (phase: string) => boo
       );
     if (isSelected("delete"))
       out["delete"] = figures(await load((n) => pool.send("DELETE", name(n)), { ...options, calls: created.measured.count }));
-    out["memory_mb"] = round(memory_mb(pids[0]!), 0);
+    out["memoryMb"] = round(memoryMb(pids[0]!), 0);
     // During the first creates, V8 still compiles. This is the rate of a server that has run for a while.
     if (isSelected("create")) out["createAgain"] = figures((await createAndWatch(pool, ports, identity, options, AGAIN)).measured);
     return out;
@@ -121,12 +121,12 @@ async function createAndWatch(pool: Pool, ports: readonly number[], identity: Id
   const measured = await load((n) => pool.send("POST", collection, object(`o-${n}`)), options);
   await new Promise((resolve) => setTimeout(resolve, 200));
   watchers.stop();
-  const { delays_ms } = watchers;
+  const { delaysMs } = watchers;
   const delay = {
-    events: delays_ms.length,
-    missed: measured.count * WATCHERS - delays_ms.length,
-    p50_ms: round(percentile([...delays_ms], 0.5)),
-    p99_ms: round(percentile([...delays_ms], 0.99)),
+    events: delaysMs.length,
+    missed: measured.count * WATCHERS - delaysMs.length,
+    p50Ms: round(percentile([...delaysMs], 0.5)),
+    p99Ms: round(percentile([...delaysMs], 0.99)),
   };
   return { measured, delay };
 }
@@ -157,20 +157,20 @@ async function idle(store: "etcd" | "bundle"): Promise<Record<string, unknown>> 
   const path = `${NAMESPACE}?watch=true`;
   return {
     watches: IDLE_WATCHES,
-    http2_mb: await growth(store, ({ ports, identity }) => idleStreams(ports[0]!, identity, path, IDLE_WATCHES, STREAMS_PER_CONNECTION)),
-    connections_mb: await growth(store, ({ ports, identity }) => idleConnections(ports[0]!, identity, path, IDLE_WATCHES)),
+    http2Mb: await growth(store, ({ ports, identity }) => idleStreams(ports[0]!, identity, path, IDLE_WATCHES, STREAMS_PER_CONNECTION)),
+    connectionsMb: await growth(store, ({ ports, identity }) => idleConnections(ports[0]!, identity, path, IDLE_WATCHES)),
   };
 }
 
 async function growth(store: "etcd" | "bundle", open: (server: BenchApiServer) => Promise<() => void>): Promise<number> {
   const server = await BenchApiServer.start({ store });
   try {
-    const before_mb = memory_mb(server.pids[0]!);
+    const beforeMb = memoryMb(server.pids[0]!);
     const close = await open(server);
     await new Promise((resolve) => setTimeout(resolve, 2_000));
-    const after_mb = memory_mb(server.pids[0]!);
+    const afterMb = memoryMb(server.pids[0]!);
     close();
-    return round(after_mb - before_mb, 0);
+    return round(afterMb - beforeMb, 0);
   } finally {
     await server.stop();
   }

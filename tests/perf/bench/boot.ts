@@ -5,7 +5,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { TestCluster } from "../../support/cluster.ts";
 import { ROOT } from "../../support/run.ts";
-import { median, round, timed_s } from "./measure.ts";
+import { median, round, timedSeconds } from "./measure.ts";
 import { bootUpstream, missingForNode } from "./upstream-cluster.ts";
 import { buildClusterBinaries, hasClusterBinaries } from "./upstream-programs.ts";
 import { clusterUsage, total } from "./usage.ts";
@@ -15,9 +15,9 @@ const CACHE_WRITTEN_MS = 26_000;
 const BINARIES_DIR = join(homedir(), ".cache/flotilla-conformance");
 
 interface Start {
-  boot_s: number;
-  cpu_s: number;
-  memory_mb: number;
+  bootSeconds: number;
+  cpuSeconds: number;
+  memoryMb: number;
   processes: number;
 }
 
@@ -27,31 +27,31 @@ export default async function boot([runs = "3", upstream]: string[]): Promise<Re
   const first = await start("bench-boot-first", CACHE_WRITTEN_MS);
   const starts: Start[] = [];
   for (let i = 0; i < Number(runs); i++) starts.push(await start(`bench-boot${i}`, 5_000));
-  const boot_s = median(starts.map((one) => one.boot_s));
-  const real_s = await realNode(upstream === "upstream");
+  const bootSeconds = median(starts.map((one) => one.bootSeconds));
+  const realSeconds = await realNode(upstream === "upstream");
   return {
     runs: starts.length,
-    boot_s: round(boot_s),
-    boot_s_all: starts.map((one) => round(one.boot_s)),
-    first_boot_s: round(first.boot_s),
-    ...(typeof real_s === "number"
-      ? { upstream_node_s: round(real_s), ratio: round(boot_s / real_s), goal_ratio: 0.5 }
-      : { upstream_node: real_s }),
-    cpu_s: round(median(starts.map((one) => one.cpu_s)), 1),
+    bootSeconds: round(bootSeconds),
+    bootSecondsAll: starts.map((one) => round(one.bootSeconds)),
+    firstBootSeconds: round(first.bootSeconds),
+    ...(typeof realSeconds === "number"
+      ? { upstreamNodeSeconds: round(realSeconds), ratio: round(bootSeconds / realSeconds), goalRatio: 0.5 }
+      : { upstreamNode: realSeconds }),
+    cpuSeconds: round(median(starts.map((one) => one.cpuSeconds)), 1),
     processes: first.processes,
-    memory_mb: round(median(starts.map((one) => one.memory_mb)), 0),
+    memoryMb: round(median(starts.map((one) => one.memoryMb)), 0),
   };
 }
 
-/** @param settle_ms time after the start, at whose end the memory is measured */
-async function start(name: string, settle_ms: number): Promise<Start> {
+/** @param settleMs time after the start, at whose end the memory is measured */
+async function start(name: string, settleMs: number): Promise<Start> {
   const cluster = new TestCluster(name);
   try {
-    const boot_s = await timed_s(() => cluster.flotilla(["up"]));
-    const cpu_s = total(clusterUsage(cluster), "cpu_s");
-    await new Promise((resolve) => setTimeout(resolve, settle_ms));
+    const bootSeconds = await timedSeconds(() => cluster.flotilla(["up"]));
+    const cpuSeconds = total(clusterUsage(cluster), "cpuSeconds");
+    await new Promise((resolve) => setTimeout(resolve, settleMs));
     const usages = clusterUsage(cluster);
-    return { boot_s, cpu_s, memory_mb: total(usages, "memory_mb"), processes: usages.length };
+    return { bootSeconds, cpuSeconds, memoryMb: total(usages, "memoryMb"), processes: usages.length };
   } finally {
     await cluster.destroy();
   }

@@ -53,13 +53,13 @@ const FAULTS: Record<string, { templateType: string; [field: string]: unknown }>
     physicalmachineChaos: { action: "stale-reads", mode: "one", address: ["cp1"] },
   },
 };
-const DURATION_S = 2;
+const DURATION_SECONDS = 2;
 /** After this time an experiment only observes the cluster, even on a busy host. */
-const START_S = 20;
+const START_SECONDS = 20;
 
 export default async function chaos(args: string[]): Promise<Record<string, unknown>> {
   const rounds = Number(args[0] ?? 3);
-  const watched_s = Number(args[1] ?? 30);
+  const watchedSeconds = Number(args[1] ?? 30);
   const cluster = new TestCluster("bench-chaos");
   const rootfs = busyboxRootfs();
   try {
@@ -67,12 +67,12 @@ export default async function chaos(args: string[]): Promise<Record<string, unkn
     await cluster.flotilla(["image", "add", "busybox:1", "--path", rootfs]);
     await cluster.apply(PODS);
     await cluster.kubectl("wait", "--for=condition=Ready", "pod/server", "pod/asker", "--timeout=60s");
-    const usage = await watching(cluster, watched_s);
+    const usage = await watching(cluster, watchedSeconds);
     const delays: Record<string, Delay>[] = [];
     for (let i = 0; i < rounds; i++) delays.push(await delaysOf(cluster));
-    const medians = (of: "delay_ms" | "heal_ms") =>
+    const medians = (of: "delayMs" | "healMs") =>
       Object.fromEntries(Object.keys(FAULTS).map((name) => [name, round(median(delays.map((each) => each[name]![of] ?? 0)), 0)]));
-    return { on_ms: medians("delay_ms"), off_ms: medians("heal_ms"), goal_ms: 200, ...usage, goal_cores: 0.03 };
+    return { onMs: medians("delayMs"), offMs: medians("healMs"), goalMs: 200, ...usage, goalCores: 0.03 };
   } finally {
     await cluster.destroy();
     rmSync(rootfs, { recursive: true });
@@ -91,7 +91,7 @@ async function run(cluster: TestCluster, name: string, templates: readonly objec
   };
   const file = join(cluster.home, `${name}.yaml`);
   writeFileSync(file, JSON.stringify(experiment));
-  const result = await cluster.tryFlotilla(["chaos", "run", file, "--report", cluster.home], { timeout_ms: 300_000 });
+  const result = await cluster.tryFlotilla(["chaos", "run", file, "--report", cluster.home], { timeoutMs: 300_000 });
   const report = readdirSync(cluster.home).findLast((file) => file.startsWith(name) && file.endsWith(".json"));
   if (!report) throw new Error(result.stdout + result.stderr);
   return JSON.parse(readFileSync(join(cluster.home, report), "utf8"));
@@ -103,12 +103,12 @@ interface Report {
 }
 
 interface Delay {
-  delay_ms: number;
-  heal_ms?: number;
+  delayMs: number;
+  healMs?: number;
 }
 
 async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
-  const steps = Object.values(FAULTS).map((fault) => (fault === FAULTS["kill"] ? fault : { ...fault, deadline: `${DURATION_S}s` }));
+  const steps = Object.values(FAULTS).map((fault) => (fault === FAULTS["kill"] ? fault : { ...fault, deadline: `${DURATION_SECONDS}s` }));
   const { runs, reasons } = await run(cluster, "faults", steps);
   if (runs[0]!.proofs.length < steps.length) throw new Error(reasons.join("; "));
   return Object.fromEntries(Object.keys(FAULTS).map((name, i) => [name, runs[0]!.proofs[i]!]));
@@ -117,22 +117,22 @@ async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
 /** The CPU time of an idle experiment, and the load it adds to the cluster. */
 async function watching(cluster: TestCluster, seconds: number): Promise<Record<string, unknown>> {
   const idle = await usageFor(cluster, seconds);
-  const running = run(cluster, "watching", [{ templateType: "Suspend", deadline: `${seconds + START_S}s` }]);
-  await pause(START_S);
+  const running = run(cluster, "watching", [{ templateType: "Suspend", deadline: `${seconds + START_SECONDS}s` }]);
+  await pause(START_SECONDS);
   const busy = await usageFor(cluster, seconds);
   await running;
   const engine = (usages: readonly Usage[]) => usages.filter(({ component }) => ["chaos", "fault-agent"].includes(component));
-  const others = (usages: readonly Usage[]) => total(usages, "cpu_s") - total(engine(usages), "cpu_s");
+  const others = (usages: readonly Usage[]) => total(usages, "cpuSeconds") - total(engine(usages), "cpuSeconds");
   return {
-    engine_cores: round(total(engine(busy), "cpu_s") / seconds, 4),
-    caused_cores: round((others(busy) - others(idle)) / seconds, 4),
+    engineCores: round(total(engine(busy), "cpuSeconds") / seconds, 4),
+    causedCores: round((others(busy) - others(idle)) / seconds, 4),
   };
 }
 
 async function usageFor(cluster: TestCluster, seconds: number): Promise<Usage[]> {
-  const before = new Map(clusterUsage(cluster).map(({ pid, cpu_s }) => [pid, cpu_s]));
+  const before = new Map(clusterUsage(cluster).map(({ pid, cpuSeconds }) => [pid, cpuSeconds]));
   await pause(seconds);
-  return clusterUsage(cluster).map((usage) => ({ ...usage, cpu_s: usage.cpu_s - (before.get(usage.pid) ?? 0) }));
+  return clusterUsage(cluster).map((usage) => ({ ...usage, cpuSeconds: usage.cpuSeconds - (before.get(usage.pid) ?? 0) }));
 }
 
 const pause = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));

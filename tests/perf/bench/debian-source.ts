@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ok } from "../../support/run.ts";
 
-const LONG = { timeout_ms: 900_000 };
+const LONG = { timeoutMs: 900_000 };
 
 /** Returns the deb-src entries for the host's Debian repositories. */
 async function sourceArchives(): Promise<string> {

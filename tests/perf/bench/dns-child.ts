@@ -20,7 +20,7 @@ const factory = createInformerFactory(deps);
 const exchange = createExchange(systemClock);
 const dns = createDns(
   { ...deps, informers: clusterInformers(factory), exchange, metrics: createMetrics(), readFile: () => "" },
-  { domain: "cluster.local", ttl_seconds: 30, upstreams: [] },
+  { domain: "cluster.local", ttlSeconds: 30, upstreams: [] },
 );
 factory.start(new AbortController().signal);
 await dns.synced();

@@ -21,17 +21,17 @@ export default async function bench([target = "", rate = "10000", seconds = "10"
   const questions = Array.from({ length: 1000 }, (_, i) =>
     packet.encode({ type: "query", id: 0, flags: packet.RECURSION_DESIRED, questions: [{ type: "A", name: name(i) }] }),
   );
-  const sent_ms = new Map<number, number>();
-  const times_ms: number[] = [];
+  const sentMs = new Map<number, number>();
+  const timesMs: number[] = [];
   const sockets = await Promise.all(
     Array.from({ length: SOCKETS }, async (_, index) => {
       const socket = dgram.createSocket({ type: "udp4", recvBufferSize: 1 << 20 });
       socket.on("message", (reply) => {
         const key = index * 65_536 + reply.readUInt16BE(0);
-        const since = sent_ms.get(key);
+        const since = sentMs.get(key);
         if (since === undefined || (reply[3]! & 15) !== 0) return;
-        times_ms.push(performance.now() - since);
-        sent_ms.delete(key);
+        timesMs.push(performance.now() - since);
+        sentMs.delete(key);
       });
       socket.connect(port, host);
       await once(socket, "connect");
@@ -46,23 +46,23 @@ export default async function bench([target = "", rate = "10000", seconds = "10"
       const question = Buffer.from(questions[sent % questions.length]!);
       const id = Math.floor(sent / SOCKETS) % 65_536;
       question.writeUInt16BE(id, 0);
-      sent_ms.set((sent % SOCKETS) * 65_536 + id, performance.now());
+      sentMs.set((sent % SOCKETS) * 65_536 + id, performance.now());
       sockets[sent % SOCKETS]!.send(question);
     }
     await delay(TICK_MS);
   }
-  const took_seconds = (performance.now() - startedAt) / 1000;
+  const tookSeconds = (performance.now() - startedAt) / 1000;
   await delay(1000);
   for (const socket of sockets) socket.close();
-  times_ms.sort((a, b) => a - b);
+  timesMs.sort((a, b) => a - b);
   const cpu = child && once(child.stdout, "data");
   child?.kill();
   return {
     questions: total,
-    lost: total - times_ms.length,
-    per_second: round(total / took_seconds),
-    median_ms: round(times_ms[Math.floor(times_ms.length / 2)] ?? 0),
-    p99_ms: round(times_ms[Math.floor(times_ms.length * 0.99)] ?? 0),
-    ...(cpu ? { cpu_us_per_question: round((Number(String((await cpu)[0])) * 1000) / total) } : {}),
+    lost: total - timesMs.length,
+    perSecond: round(total / tookSeconds),
+    medianMs: round(timesMs[Math.floor(timesMs.length / 2)] ?? 0),
+    p99Ms: round(timesMs[Math.floor(timesMs.length * 0.99)] ?? 0),
+    ...(cpu ? { cpuUsPerQuestion: round((Number(String((await cpu)[0])) * 1000) / total) } : {}),
   };
 }

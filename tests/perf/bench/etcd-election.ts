@@ -3,23 +3,23 @@
 import { failoverArgs } from "@flotilla/cluster-spec";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster, hasRealEtcd, type Kind, realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
-import { killLeader_ms } from "./etcd-failover.ts";
+import { killLeaderMs } from "./etcd-failover.ts";
 import { median, round } from "./measure.ts";
 
 interface Sample {
   /** Until a client succeeds that retries every 200 ms. */
-  outage_ms: number;
+  outageMs: number;
   /** Until a single write that was sent right after the kill succeeds or fails. */
-  pendingWrite_ms: number;
+  pendingWriteMs: number;
   /** "ok", or the error of that write. */
   pendingWrite: string;
 }
 
 async function sample(cluster: EtcdCluster, clients: EtcdClient[]): Promise<Sample> {
-  const pending: Promise<Omit<Sample, "outage_ms">>[] = [];
-  const outage_ms = await killLeader_ms(cluster, clients, (follower) => {
-    const since_ms = performance.now();
-    const done = (pendingWrite: string) => ({ pendingWrite, pendingWrite_ms: performance.now() - since_ms });
+  const pending: Promise<Omit<Sample, "outageMs">>[] = [];
+  const outageMs = await killLeaderMs(cluster, clients, (follower) => {
+    const sinceMs = performance.now();
+    const done = (pendingWrite: string) => ({ pendingWrite, pendingWriteMs: performance.now() - sinceMs });
     pending.push(
       follower.put("pending", "x").then(
         () => done("ok"),
@@ -27,7 +27,7 @@ async function sample(cluster: EtcdCluster, clients: EtcdClient[]): Promise<Samp
       ),
     );
   });
-  return { outage_ms, ...(await Promise.any(pending)) };
+  return { outageMs, ...(await Promise.any(pending)) };
 }
 
 async function measure(kind: Kind, flags: readonly string[], kills: number): Promise<Record<string, unknown>> {
@@ -37,11 +37,11 @@ async function measure(kind: Kind, flags: readonly string[], kills: number): Pro
     await waitForLeader(clients);
     const samples: Sample[] = [];
     for (let kill = 0; kill < kills; kill++) samples.push(await sample(cluster, clients));
-    const outages_ms = samples.map(({ outage_ms }) => round(outage_ms, 0)).sort((a, b) => a - b);
+    const outagesMs = samples.map(({ outageMs }) => round(outageMs, 0)).sort((a, b) => a - b);
     return {
-      outage_ms: median(outages_ms),
-      outage_all_ms: outages_ms,
-      pendingWrite_ms: round(median(samples.map(({ pendingWrite_ms }) => pendingWrite_ms)), 0),
+      outageMs: median(outagesMs),
+      outageAllMs: outagesMs,
+      pendingWriteMs: round(median(samples.map(({ pendingWriteMs }) => pendingWriteMs)), 0),
       pendingWrite: [...new Set(samples.map(({ pendingWrite }) => pendingWrite))],
     };
   } finally {

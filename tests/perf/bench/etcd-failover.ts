@@ -11,7 +11,7 @@ const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
  * Kills the leader while clients write to the other members, and restarts it afterwards.
  * @param onKilled called right after the kill, with the client of a follower
  */
-export async function killLeader_ms(
+export async function killLeaderMs(
   cluster: EtcdCluster,
   clients: EtcdClient[],
   onKilled?: (follower: EtcdClient) => void,
@@ -32,27 +32,27 @@ export async function killLeader_ms(
 }
 
 /** Returns the longest wait of a client that writes continuously to another member during a leadership transfer. */
-export async function transfer_ms(clients: EtcdClient[]): Promise<number> {
+export async function transferMs(clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   const target = (leader + 1) % clients.length;
   let running = true;
-  let longest_ms = 0;
+  let longestMs = 0;
   const writer = (async () => {
     for (let last = performance.now(); running; ) {
       last = performance.now();
       await retry(clients[target]!, "transfer");
-      longest_ms = Math.max(longest_ms, performance.now() - last);
+      longestMs = Math.max(longestMs, performance.now() - last);
     }
   })();
   await pause(300);
-  longest_ms = 0;
+  longestMs = 0;
   const id = await memberId(clients[target]!);
   // The leader may have just changed. If the transfer fails, that shows in the longest wait.
   await moveLeader(clients[leader]!, id).catch(async () => moveLeader(clients[await waitForLeader(clients)]!, id).catch(() => {}));
   await pause(300);
   running = false;
   await writer;
-  return longest_ms;
+  return longestMs;
 }
 
 const KEYS = 200_000;
@@ -60,7 +60,7 @@ const KEYS_PER_TXN = 100;
 const VALUE = "v".repeat(256);
 
 /** Returns the time from the restart of a killed follower until it serves all 200,000 keys. */
-export async function restart_s(cluster: EtcdCluster, clients: EtcdClient[]): Promise<number> {
+export async function restartSeconds(cluster: EtcdCluster, clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   let next = 0;
   const fill = async () => {
@@ -95,7 +95,7 @@ const EARLIER_VALUE = "x".repeat(1024);
  * Measures the same restart in a new cluster, after a fixed number of single writes. The other phases run for a fixed time, so the faster
  * implementation ends up with more data.
  */
-export async function restartWithSameData_s(kind: Kind): Promise<number> {
+export async function restartWithSameDataSeconds(kind: Kind): Promise<number> {
   const cluster = await EtcdCluster.start(kind);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
@@ -105,7 +105,7 @@ export async function restartWithSameData_s(kind: Kind): Promise<number> {
       while (written < EARLIER_WRITES) await leader.put(`earlier/${written++}`, EARLIER_VALUE);
     };
     await Promise.all(Array.from({ length: 100 }, write));
-    return await restart_s(cluster, clients);
+    return await restartSeconds(cluster, clients);
   } finally {
     for (const c of clients) c.close();
     await cluster.destroy();

@@ -12,9 +12,9 @@ const WATCH_WRITES = 300;
 const READ_KEYS = 1000;
 
 export interface Rate {
-  readonly per_s: number;
-  readonly p50_ms: number;
-  readonly p99_ms: number;
+  readonly perSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
   /** Number of failed calls. Absent if there were none. */
   readonly failed?: number;
 }
@@ -27,7 +27,7 @@ export interface LoadMetrics {
   readonly ranges500: Rate;
   readonly kubernetesTxns: Rate;
   readonly sequentialWrite: Rate;
-  readonly watchEvents_per_s: number;
+  readonly watchEventsPerSecond: number;
 }
 
 /** Runs all kinds of load against one member's URL, each for `seconds`. */
@@ -49,8 +49,8 @@ export async function clientLoad(leaderUrl: string, seconds: number): Promise<Lo
     const ranges500 = await load(8, seconds, (n) => page(of(n), key("list", (n * 13) % (READ_KEYS - PAGE)), "list/", PAGE));
     const kubernetesTxns = await load(WORKERS, seconds, createThenUpdate(of));
     const sequentialWrite = await load(1, Math.max(2, seconds / 2), (n) => clients[0]!.put(key("alone", n), VALUE));
-    const watchEvents_per_s = await fanOut(leaderUrl, clients[0]!);
-    return { writes, reads, serializableReads, mixed, ranges500, kubernetesTxns, sequentialWrite, watchEvents_per_s };
+    const watchEventsPerSecond = await fanOut(leaderUrl, clients[0]!);
+    return { writes, reads, serializableReads, mixed, ranges500, kubernetesTxns, sequentialWrite, watchEventsPerSecond };
   } finally {
     for (const c of clients) c.close();
   }
@@ -72,7 +72,7 @@ function createThenUpdate(of: (n: number) => EtcdClient): (n: number) => Promise
 export async function load(workers: number, seconds: number, call: (n: number) => Promise<unknown>): Promise<Rate> {
   const from = performance.now();
   const until = from + seconds * 1000;
-  const took_ms: number[] = [];
+  const tookMs: number[] = [];
   let n = 0;
   let failed = 0;
   const worker = async () => {
@@ -82,16 +82,16 @@ export async function load(workers: number, seconds: number, call: (n: number) =
         () => true,
         () => false,
       );
-      if (ok) took_ms.push(performance.now() - started);
+      if (ok) tookMs.push(performance.now() - started);
       else failed++;
     }
   };
   await Promise.all(Array.from({ length: workers }, worker));
-  const elapsed_s = (performance.now() - from) / 1000;
+  const elapsedSeconds = (performance.now() - from) / 1000;
   return {
-    per_s: round(took_ms.length / elapsed_s, 0),
-    p50_ms: round(percentile(took_ms, 0.5)),
-    p99_ms: round(percentile(took_ms, 0.99)),
+    perSecond: round(tookMs.length / elapsedSeconds, 0),
+    p50Ms: round(percentile(tookMs, 0.5)),
+    p99Ms: round(percentile(tookMs, 0.99)),
     ...(failed > 0 ? { failed } : {}),
   };
 }

@@ -9,14 +9,14 @@ import { median, round } from "./measure.ts";
 export type PerfLoad = "m" | "l" | "xl";
 
 export interface PerfMetrics {
-  readonly writes_per_s: number;
-  readonly slowest_s: number;
-  readonly stddev_s: number;
+  readonly writesPerSecond: number;
+  readonly slowestSeconds: number;
+  readonly stddevSeconds: number;
   /** Median of the three members' memory (proportional set size), two seconds after the load. */
-  readonly memory_mb: number;
-  readonly leaderMemory_mb: number;
+  readonly memoryMb: number;
+  readonly leaderMemoryMb: number;
   /** Total CPU time of the three members. */
-  readonly cpu_us_per_write: number;
+  readonly cpuUsPerWrite: number;
   /** Number of elections during the load. There should be none. */
   readonly elections: number;
 }
@@ -28,22 +28,22 @@ export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfMetrics
     const leader = await waitForLeader(clients);
     const pids = cluster.members.map((m) => m.process!.pid!);
     const term = await termOf(clients[leader]!);
-    const cpu = pids.map(cpu_ms);
+    const cpu = pids.map(cpuMs);
     const output = await etcdctl(
       cluster.members.map((m) => m.clientUrl),
       load,
     );
-    const used_ms = pids.map(cpu_ms).reduce((sum, ms, i) => sum + ms - cpu[i]!, 0);
+    const usedMs = pids.map(cpuMs).reduce((sum, ms, i) => sum + ms - cpu[i]!, 0);
     await new Promise((resolve) => setTimeout(resolve, 2000));
-    const memory = pids.map(pss_mb);
-    const writes_per_s = parseMetric(output, /Throughput (?:is|too low:) (\d+) writes\/s/);
+    const memory = pids.map(pssMb);
+    const writesPerSecond = parseMetric(output, /Throughput (?:is|too low:) (\d+) writes\/s/);
     return {
-      writes_per_s,
-      slowest_s: parseMetric(output, /Slowest request took (?:too long: )?([\d.]+)s/),
-      stddev_s: parseMetric(output, /Stddev (?:is|too high:) ([\d.]+)s/),
-      memory_mb: round(median(memory), 0),
-      leaderMemory_mb: round(memory[leader]!, 0),
-      cpu_us_per_write: round((used_ms * 1000) / (writes_per_s * 60), 0),
+      writesPerSecond,
+      slowestSeconds: parseMetric(output, /Slowest request took (?:too long: )?([\d.]+)s/),
+      stddevSeconds: parseMetric(output, /Stddev (?:is|too high:) ([\d.]+)s/),
+      memoryMb: round(median(memory), 0),
+      leaderMemoryMb: round(memory[leader]!, 0),
+      cpuUsPerWrite: round((usedMs * 1000) / (writesPerSecond * 60), 0),
       elections: (await termOf(clients[leader]!)) - term,
     };
   } finally {
@@ -75,12 +75,12 @@ function parseMetric(text: string, pattern: RegExp): number {
 
 const TICK_MS = 10;
 
-function cpu_ms(pid: number): number {
+function cpuMs(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 }
 
 /** Returns the proportional set size: the process's own memory plus its share of the memory that it shares with others. */
-function pss_mb(pid: number): number {
+function pssMb(pid: number): number {
   return Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))![1]) / 1024;
 }

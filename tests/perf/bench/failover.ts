@@ -7,9 +7,9 @@ import { median, round } from "./measure.ts";
 
 type Component = StatusReply["components"][number];
 
-const pause = (delay_ms: number) => new Promise((resolve) => setTimeout(resolve, delay_ms));
+const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
 
-async function untilWritten_s(api: ApiAccess, since: number): Promise<number> {
+async function untilWrittenSeconds(api: ApiAccess, since: number): Promise<number> {
   for (let i = 0; ; i++) {
     try {
       await api.write(`after-${since.toFixed(0)}-${i}`);
@@ -25,19 +25,19 @@ async function components(cluster: TestCluster, prefix: string): Promise<Compone
   return (await cluster.status()).components.filter((c) => c.name.startsWith(prefix));
 }
 
-async function etcdLeader_s(cluster: TestCluster): Promise<number> {
+async function etcdLeaderSeconds(cluster: TestCluster): Promise<number> {
   const api = new ApiAccess(cluster.kubeconfig);
   const leader = (await components(cluster, "etcd")).find((c) => c.leader);
   if (!leader) throw new Error("etcd has no leader");
   await api.write(`before-${leader.pid}`);
   process.kill(leader.pid, "SIGKILL");
-  const took = await untilWritten_s(api, performance.now());
+  const took = await untilWrittenSeconds(api, performance.now());
   api.close();
   return took;
 }
 
 /** Kills one API server after another until it was the one that served our connection. */
-async function apiServer_s(cluster: TestCluster): Promise<number> {
+async function apiServerSeconds(cluster: TestCluster): Promise<number> {
   const api = new ApiAccess(cluster.kubeconfig);
   for (const index of [0, 1, 2]) {
     await waitUntilHealthy(cluster);
@@ -50,7 +50,7 @@ async function apiServer_s(cluster: TestCluster): Promise<number> {
       socket?.once("close", () => resolve(true));
       setTimeout(() => resolve(false), 100);
     });
-    const took = await untilWritten_s(api, since);
+    const took = await untilWrittenSeconds(api, since);
     if (hit) {
       api.close();
       return took;
@@ -78,17 +78,17 @@ export default async function failover(args: string[]): Promise<Record<string, u
     const api: number[] = [];
     for (let i = 0; i < runs; i++) {
       await waitUntilHealthy(cluster);
-      etcd.push(await etcdLeader_s(cluster));
-      api.push(await apiServer_s(cluster));
+      etcd.push(await etcdLeaderSeconds(cluster));
+      api.push(await apiServerSeconds(cluster));
     }
     const rounded = (values: number[]) => values.map((s) => round(s, 3));
     return {
       runs,
-      etcd_leader_s: round(median(etcd), 3),
-      etcd_leader_s_all: rounded(etcd),
-      api_server_s: round(median(api), 3),
-      api_server_s_all: rounded(api),
-      goal_s: 0.5,
+      etcdLeaderSeconds: round(median(etcd), 3),
+      etcdLeaderSecondsAll: rounded(etcd),
+      apiServerSeconds: round(median(api), 3),
+      apiServerSecondsAll: rounded(api),
+      goalSeconds: 0.5,
     };
   } finally {
     await cluster.destroy();

@@ -125,7 +125,7 @@ class Herd {
 }
 
 async function up(cluster: TestCluster, runtime: string, archive: string, rootfs: string, more: string[]): Promise<void> {
-  await cluster.flotilla(["up", "--runtime", runtime, ...more], { timeout_ms: 300_000 });
+  await cluster.flotilla(["up", "--runtime", runtime, ...more], { timeoutMs: 300_000 });
   if (runtime === "process") await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
   if (runtime === "containerd") await cluster.flotilla(["image", "load", archive]);
 }
@@ -133,7 +133,7 @@ async function up(cluster: TestCluster, runtime: string, archive: string, rootfs
 /** Returns the CPU time of a cluster's processes. That of a container runtime includes its child processes. */
 function cpuByComponent(cluster: TestCluster): Record<string, number> {
   const sums: Record<string, number> = {};
-  for (const { component, cpu_s } of clusterUsage(cluster)) sums[component] = (sums[component] ?? 0) + cpu_s;
+  for (const { component, cpuSeconds } of clusterUsage(cluster)) sums[component] = (sums[component] ?? 0) + cpuSeconds;
   return sums;
 }
 
@@ -159,32 +159,32 @@ export default async function bench([runtime = "process", count = "300", cluster
 
     // `kubectl get` uses CPU too, so it runs in both cases.
     const baseline = await HerdWatch.start(clusters[0]!);
-    const one_s = await herd!.oneByOne(pods);
+    const oneSeconds = await herd!.oneByOne(pods);
     await baseline.end();
-    const oneCleared_s = await herd!.clear();
+    const oneClearedSeconds = await herd!.clear();
 
     const watch = await HerdWatch.start(clusters[0]!);
     const before = cpuByComponent(clusters[0]!);
     const concurrent = others.map((other) => other.atOnce(pods));
-    const once_s = await herd!.atOnce(pods);
+    const onceSeconds = await herd!.atOnce(pods);
     const after = cpuByComponent(clusters[0]!);
-    const concurrent_s = await Promise.all(concurrent);
+    const concurrentSeconds = await Promise.all(concurrent);
     const seen: Seen = await watch.end();
     const restarts = await herd!.restarts();
-    const cleared_s = await herd!.clear();
+    const clearedSeconds = await herd!.clear();
     for (const each of [herd!, ...others]) each.close();
     return {
       runtime,
       pods,
-      one_after_another_s: round(one_s, 1),
-      at_once_s: round(once_s, 1),
-      ratio: round(once_s / one_s),
-      ...(others.length > 0 ? { beside_s: concurrent_s.map((s) => round(s, 1)) } : {}),
+      oneAfterAnotherSeconds: round(oneSeconds, 1),
+      atOnceSeconds: round(onceSeconds, 1),
+      ratio: round(onceSeconds / oneSeconds),
+      ...(others.length > 0 ? { besideSeconds: concurrentSeconds.map((s) => round(s, 1)) } : {}),
       ...seen,
       restarts,
-      cpu_s: Object.fromEntries(Object.entries(after).map(([name, s]) => [name, round(s - (before[name] ?? 0), 1)])),
-      delete_s: [round(oneCleared_s, 1), round(cleared_s, 1)],
-      goals: { ratio: 1.2, kubectl_get_max_ms: 1000, leader_changes: 0, not_ready: 0, restarts: 0 },
+      cpuSeconds: Object.fromEntries(Object.entries(after).map(([name, s]) => [name, round(s - (before[name] ?? 0), 1)])),
+      deleteSeconds: [round(oneClearedSeconds, 1), round(clearedSeconds, 1)],
+      goals: { ratio: 1.2, kubectlGetMaxMs: 1000, leaderChanges: 0, not_ready: 0, restarts: 0 },
     };
   } finally {
     for (const cluster of clusters) await cluster.destroy();

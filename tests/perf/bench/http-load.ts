@@ -152,7 +152,7 @@ async function runExperiment(cluster: TestCluster, fault: object) {
   writeFileSync(file, JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "load" }, spec }));
 
   const { stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--allow-host-commands", "--report", directory], {
-    timeout_ms: 300_000,
+    timeoutMs: 300_000,
   });
   console.error(stdout + stderr);
 

@@ -4,7 +4,7 @@ import { startRuntime } from "@flotilla/cri/testing/runtime.ts";
 import { imageOf, layerOf, type TestEntry } from "@flotilla/oci/testing/images.ts";
 import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { ok } from "../../support/run.ts";
-import { median, round, timed_s } from "./measure.ts";
+import { median, round, timedSeconds } from "./measure.ts";
 
 const RUNTIME = new URL("../../../services/container-runtime/src/main.ts", import.meta.url).pathname;
 const LAYERS = 4;
@@ -24,14 +24,14 @@ function layer(index: number): Promise<Buffer> {
 async function ours(image: string): Promise<number> {
   const runtime = await startRuntime(RUNTIME, { isolated: false, subnet: "10.251.8.0/24" });
   try {
-    return await timed_s(() => runtime.image("pullImage", { image: { image } }));
+    return await timedSeconds(() => runtime.image("pullImage", { image: { image } }));
   } finally {
     await runtime.stop();
   }
 }
 
 async function docker(image: string): Promise<number> {
-  const took = await timed_s(() => ok("docker", ["pull", "-q", image]));
+  const took = await timedSeconds(() => ok("docker", ["pull", "-q", image]));
   await ok("docker", ["rmi", image]);
   return took;
 }
@@ -51,5 +51,5 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
     registry.close();
   }
   const ratio = median(process.map((s, i) => s / raw[i]!));
-  return { runs, process_s: round(median(process)), docker_s: round(median(raw)), ratio: round(ratio), goal_ratio: 1 };
+  return { runs, processSeconds: round(median(process)), dockerSeconds: round(median(raw)), ratio: round(ratio), goalRatio: 1 };
 }

@@ -18,7 +18,7 @@ const route: Route = {
     logged: false,
     backends: [{ weight: 1, target: { service: "bench/web", portName: "", port: 80, protocol: "http" } }],
     noTargetCode: 503,
-    limits: { body_bytes: 1 << 20, connect_ms: 5_000, read_ms: 60_000 },
+    limits: { bodyBytes: 1 << 20, connectMs: 5_000, readMs: 60_000 },
   },
 };
 const routes = new HostTable<readonly Route[]>("one");

@@ -20,21 +20,21 @@ export default async function bench(args: string[] = []): Promise<Record<string,
   const child = fileURLToPath(new URL("./ingress-child.ts", import.meta.url));
   const address = `127.0.0.1:${(backend.address() as AddressInfo).port}`;
   const proxy = spawn(process.execPath, [child, String(port), address], { stdio: ["ignore", "ignore", "inherit"] });
-  const used_s = () => total(processUsage(child), "cpu_s");
+  const usedSeconds = () => total(processUsage(child), "cpuSeconds");
   try {
     const url = `http://127.0.0.1:${port}/`;
     await until(async () => (await fetch(url)).ok);
     const rates: number[] = [];
-    const costs_us: number[] = [];
+    const costsUs: number[] = [];
     for (let i = 0; i < runs; i++) {
-      const before_s = used_s();
+      const beforeSeconds = usedSeconds();
       const text = await ok("wrk", ["-t1", `-c${CONNECTIONS}`, `-d${SECONDS}s`, url]);
       if (/Non-2xx|connect [1-9]|timeout [1-9]/.test(text)) throw new Error(`requests failed:\n${text}`);
       rates.push(Number(/Requests\/sec:\s+([\d.]+)/.exec(text)![1]));
       const requests = Number(/(\d+) requests in/.exec(text)![1]);
-      costs_us.push(((used_s() - before_s) / requests) * 1e6);
+      costsUs.push(((usedSeconds() - beforeSeconds) / requests) * 1e6);
     }
-    return { runs, clients: CONNECTIONS, requests_rps: round(median(rates), 0), cpuPerRequest_us: round(median(costs_us), 0) };
+    return { runs, clients: CONNECTIONS, requestsRps: round(median(rates), 0), cpuPerRequestUs: round(median(costsUs), 0) };
   } finally {
     proxy.kill("SIGTERM");
     backend.close();

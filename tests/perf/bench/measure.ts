@@ -22,7 +22,7 @@ export function percentile(values: number[], quantile: number): number {
 
 export const round = (value: number, digits = 2): number => Number(value.toFixed(digits));
 
-export async function timed_s(run: () => Promise<unknown>): Promise<number> {
+export async function timedSeconds(run: () => Promise<unknown>): Promise<number> {
   const at = performance.now();
   await run();
   return (performance.now() - at) / 1000;

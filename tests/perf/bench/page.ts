@@ -6,7 +6,7 @@ import { launchBrowser } from "@flotilla/testing/browser.ts";
 import type { Page } from "playwright-core";
 import { serveFake } from "../../../learn/dashboard/src/testing/fake-server.ts";
 import { median, round } from "./measure.ts";
-import { firstRender_ms, measureFrameRate } from "./rendering.ts";
+import { firstRenderMs, measureFrameRate } from "./rendering.ts";
 
 const PAGE_LOADS = 7;
 const ROOT = join(import.meta.dirname, "../../..");
@@ -18,16 +18,16 @@ export default async function bench([workers = "1000", pods = "10", seconds = "1
   const browser = await launchBrowser();
   try {
     await delay(1000); // the cluster has its first frames then
-    const firsts_ms: number[] = [];
+    const firstsMs: number[] = [];
     for (let at = 0; at < PAGE_LOADS; at++) {
       const page = await browser.newPage();
-      firsts_ms.push(await firstRender_ms(page, server.url));
+      firstsMs.push(await firstRenderMs(page, server.url));
       await page.close();
     }
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
-    await firstRender_ms(page, server.url);
+    await firstRenderMs(page, server.url);
     const measure = () => measureFrameRate(page, Number(seconds));
-    return { first_paint_ms: round(median(firsts_ms)), live: await measure(), dragged: await whileDragging(page, measure) };
+    return { firstPaintMs: round(median(firstsMs)), live: await measure(), dragged: await whileDragging(page, measure) };
   } finally {
     await browser.close();
     server.close();

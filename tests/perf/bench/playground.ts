@@ -8,14 +8,14 @@ import { buildPlayground } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { median, round } from "./measure.ts";
-import { firstRender_ms, marked_ms, measureFrameRate } from "./rendering.ts";
+import { firstRenderMs, markedMs, measureFrameRate } from "./rendering.ts";
 
 const NODES = 6;
 /** Thirty pods can take a long time on a busy host. */
 const TIMEOUT_MS = 180_000;
 const PODS = 30;
 /** How long frames are measured while pods start or are replaced. */
-const MOVING_S = 6;
+const MOVING_SECONDS = 6;
 /** The CPU slowdown factor for a phone. Lighthouse uses the same value. */
 const PHONE_SLOWDOWN = 4;
 /** A throttled renderer is stopped for a fraction of each period. */
@@ -50,8 +50,8 @@ export default async function bench([pageLoads = "5"]: string[] = []): Promise<R
   const browser = await launchBrowser();
   try {
     return {
-      control_plane_kB: sizeOf(dir, /^cluster-(main|chunk)-.*\.js\.br$/),
-      all_scripts_kB: sizeOf(dir, /\.js\.br$/),
+      controlPlaneKb: sizeOf(dir, /^cluster-(main|chunk)-.*\.js\.br$/),
+      allScriptsKb: sizeOf(dir, /\.js\.br$/),
       laptop: await opened(browser, site.address, Number(pageLoads), LAPTOP),
       phone: await opened(browser, site.address, Number(pageLoads), PHONE, PHONE_SLOWDOWN),
       moving: await movingPods(browser, site.address),
@@ -72,7 +72,7 @@ const sizeOf = (dir: string, names: RegExp): number =>
 
 /** Opens the playground repeatedly, each time in a new browser context. Returns the medians. */
 async function opened(browser: Browser, address: string, pageLoads: number, device: BrowserContextOptions, slowdown = 1) {
-  const found: { first_ms: number; ready_ms: number; cpu_ms: number }[] = [];
+  const found: { firstMs: number; readyMs: number; cpuMs: number }[] = [];
   for (let at = 0; at < pageLoads; at++) {
     const context = await browser.newContext(device);
     const page = await context.newPage();
@@ -81,16 +81,16 @@ async function opened(browser: Browser, address: string, pageLoads: number, devi
     const renderer = await newestRenderer(browser);
     const stopThrottling = slowDown(renderer.id, slowdown);
     await page.addInitScript(MARK_READY);
-    const first_ms = await firstRender_ms(page, address);
-    const ready_ms = await marked_ms(page, "ready");
+    const firstMs = await firstRenderMs(page, address);
+    const readyMs = await markedMs(page, "ready");
     stopThrottling();
     const { id, cpuTime } = await newestRenderer(browser);
     if (id !== renderer.id) throw new Error("the browser has changed the page's process, which was slowed down");
-    found.push({ first_ms, ready_ms, cpu_ms: (cpuTime - renderer.cpuTime) * 1000 });
+    found.push({ firstMs, readyMs, cpuMs: (cpuTime - renderer.cpuTime) * 1000 });
     await context.close();
   }
   const medianOf = (metric: keyof (typeof found)[0]) => Math.round(median(found.map((one) => one[metric])));
-  return { first_paint_ms: medianOf("first_ms"), ready_ms: medianOf("ready_ms"), cpu_ms: medianOf("cpu_ms") };
+  return { firstPaintMs: medianOf("firstMs"), readyMs: medianOf("readyMs"), cpuMs: medianOf("cpuMs") };
 }
 
 /** Returns the renderer process of the newest page and its CPU time in seconds. */
@@ -128,18 +128,18 @@ async function movingPods(browser: Browser, address: string) {
   const page = await browser.newPage(LAPTOP);
   page.setDefaultTimeout(TIMEOUT_MS);
   await page.addInitScript(MARK_READY);
-  await firstRender_ms(page, address);
-  await marked_ms(page, "ready");
+  await firstRenderMs(page, address);
+  await markedMs(page, "ready");
   await apply(page, "first");
-  const starting = await measureFrameRate(page, MOVING_S);
+  const starting = await measureFrameRate(page, MOVING_SECONDS);
   await page
     .locator(".pod[data-state=ready]")
     .nth(PODS - 1)
     .waitFor();
   await apply(page, "second");
-  const replaced = await measureFrameRate(page, MOVING_S);
+  const replaced = await measureFrameRate(page, MOVING_SECONDS);
   await page.close();
-  return { starting, replaced, frames_per_second: round(Math.min(starting.frames_per_second, replaced.frames_per_second), 1) };
+  return { starting, replaced, framesPerSecond: round(Math.min(starting.framesPerSecond, replaced.framesPerSecond), 1) };
 }
 
 /** Creates the pods, or replaces them by those of another version. */

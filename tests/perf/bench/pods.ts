@@ -6,7 +6,7 @@ import { TestCluster } from "../../support/cluster.ts";
 import { BUSYBOX, buildBusybox, busyboxRootfs } from "../../support/images.ts";
 import { ok } from "../../support/run.ts";
 import { ApiAccess } from "./api-access.ts";
-import { median, round, timed_s } from "./measure.ts";
+import { median, round, timedSeconds } from "./measure.ts";
 
 const pod = (name: string, runtimeClassName: string) => ({
   apiVersion: "v1",
@@ -20,7 +20,7 @@ const PODS = "/api/v1/namespaces/default/pods";
 async function rawDocker(count: number): Promise<number> {
   const names = Array.from({ length: count }, (_, i) => `flotilla-bench-${process.pid}-${i}`);
   try {
-    return await timed_s(() =>
+    return await timedSeconds(() =>
       Promise.all(
         names.map(async (name) => {
           await ok("docker", ["run", "-d", "--network", "none", "--name", `${name}-p`, BUSYBOX, "sleep", "3600"]);
@@ -37,7 +37,7 @@ async function rawDocker(count: number): Promise<number> {
 async function pods(cluster: TestCluster, count: number, runtimeClass: string): Promise<number> {
   const api = new ApiAccess(cluster.kubeconfig);
   await api.call("GET", PODS);
-  const took = await timed_s(async () => {
+  const took = await timedSeconds(async () => {
     for (let i = 0; i < count; i++) await api.call("POST", PODS, pod(`bench-${i}`, runtimeClass));
     const running = async () => {
       const { body } = await api.call("GET", `${PODS}?labelSelector=bench%3Dpods`);
@@ -68,13 +68,13 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
         ours.push(await pods(cluster, count, "docker"));
         process.push(await pods(cluster, count, "process"));
       }
-      metrics[`pods${count}_s`] = round(median(ours));
-      metrics[`docker${count}_s`] = round(median(raw));
+      metrics[`pods${count}Seconds`] = round(median(ours));
+      metrics[`docker${count}Seconds`] = round(median(raw));
       metrics[`ratio${count}`] = round(median(ours.map((s, i) => s / raw[i]!)));
-      metrics[`process${count}_s`] = round(median(process));
+      metrics[`process${count}Seconds`] = round(median(process));
       metrics[`process_ratio${count}`] = round(median(process.map((s, i) => s / raw[i]!)));
     }
-    return { ...metrics, goal_ratio: 1.5, goal_process_ratio: 0.8 };
+    return { ...metrics, goalRatio: 1.5, goalProcessRatio: 0.8 };
   } finally {
     await cluster.destroy();
     rmSync(rootfs, { recursive: true, force: true });

@@ -11,5 +11,5 @@ export default async function bench(args: string[] = []): Promise<Record<string,
     if ((await run("which", [tool])).code !== 0) throw new Error(`${tool} is not installed: apt-get install ${tool}`);
   }
   const program = fileURLToPath(new URL("./proxy-compare.ts", import.meta.url));
-  return JSON.parse(await ok("unshare", [...UNSHARE, process.execPath, program, args[0] ?? "5"], { timeout_ms: 600_000 }));
+  return JSON.parse(await ok("unshare", [...UNSHARE, process.execPath, program, args[0] ?? "5"], { timeoutMs: 600_000 }));
 }

@@ -33,31 +33,31 @@ const measureFrames = (seconds: number) => `new Promise((resolve) => {
 })`;
 
 /** Resolves to the time from the request for the page until a mark was set in it. */
-export const marked_ms = (page: Page, name: string): Promise<number> => page.evaluate(markedAt(name));
+export const markedMs = (page: Page, name: string): Promise<number> => page.evaluate(markedAt(name));
 
 /** Opens a page. Returns the time from navigation until the nodes are rendered. */
-export async function firstRender_ms(page: Page, url: string): Promise<number> {
+export async function firstRenderMs(page: Page, url: string): Promise<number> {
   await page.addInitScript(MARK_FIRST_RENDER);
   await page.goto(url, { waitUntil: "commit" });
-  return marked_ms(page, "drawn");
+  return markedMs(page, "drawn");
 }
 
 export async function measureFrameRate(page: Page, seconds: number) {
   const session = await page.context().newCDPSession(page);
-  const used_s = async () => {
+  const usedSeconds = async () => {
     const { metrics } = await session.send("Performance.getMetrics");
     return metrics.find(({ name }) => name === "TaskDuration")!.value;
   };
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
-  const before_s = await used_s();
-  const frames_ms = await page.evaluate<number[]>(measureFrames(seconds));
-  const after_s = await used_s();
+  const beforeSeconds = await usedSeconds();
+  const framesMs = await page.evaluate<number[]>(measureFrames(seconds));
+  const afterSeconds = await usedSeconds();
   await session.detach();
   return {
-    frames_per_second: round(frames_ms.length / seconds, 1),
-    median_ms: round(median(frames_ms)),
-    p99_ms: round(percentile(frames_ms, 0.99)),
+    framesPerSecond: round(framesMs.length / seconds, 1),
+    medianMs: round(median(framesMs)),
+    p99Ms: round(percentile(framesMs, 0.99)),
     // CPU time of the page itself. Unlike the times above, it is largely independent of other load on the host.
-    cpu_percent: round(((after_s - before_s) / seconds) * 100, 1),
+    cpuPercent: round(((afterSeconds - beforeSeconds) / seconds) * 100, 1),
   };
 }

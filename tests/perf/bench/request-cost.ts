@@ -8,13 +8,13 @@ const FINALISTS = 10;
 
 /** @param args the number of random inputs, and the first seed */
 export default async function bench([count = "2000", firstSeed = "1"]: string[] = []): Promise<Record<string, unknown>> {
-  const findings = await runSearch({ count: Number(count), firstSeed: Number(firstSeed), sizes_bytes: [32 * KB, 128 * KB, 480 * KB] });
-  const finalists = [...new Set(findings.sort((a, b) => b.block_ms - a.block_ms).map(({ id }) => id))].slice(0, FINALISTS);
+  const findings = await runSearch({ count: Number(count), firstSeed: Number(firstSeed), sizesBytes: [32 * KB, 128 * KB, 480 * KB] });
+  const finalists = [...new Set(findings.sort((a, b) => b.blockMs - a.blockMs).map(({ id }) => id))].slice(0, FINALISTS);
   const worst = [];
   for (const id of finalists) {
     const costs = [];
-    for (const size_bytes of FINAL_SIZES_BYTES) costs.push(await runOne(id, size_bytes));
-    worst.push(costs.sort((a, b) => b.block_ms - a.block_ms)[0]!);
+    for (const sizeBytes of FINAL_SIZES_BYTES) costs.push(await runOne(id, sizeBytes));
+    worst.push(costs.sort((a, b) => b.blockMs - a.blockMs)[0]!);
   }
-  return { worst: worst.sort((a, b) => b.block_ms - a.block_ms), bugs: findings.filter(({ bug }) => bug !== undefined) };
+  return { worst: worst.sort((a, b) => b.blockMs - a.blockMs), bugs: findings.filter(({ bug }) => bug !== undefined) };
 }

@@ -15,8 +15,8 @@ import { runScheduling, SCHEDULING_NODES, SCHEDULING_SERVER_FLAGS } from "./scal
 const RUN_TIMEOUT_MS = 15 * 60_000;
 
 interface Result {
-  pods_per_s: number;
-  memory_mb: PerComponent;
+  podsPerSecond: number;
+  memoryMb: PerComponent;
 }
 
 interface Scenario {
@@ -76,8 +76,8 @@ async function compare(name: string, sides: readonly Implementation[], runs: num
   const [ours, upstream] = [medians(results.ours), medians(results.upstream)];
   if (sides.length === 1) return { ours, upstream };
   const ratios = {
-    rate: round(ours.pods_per_s / upstream.pods_per_s),
-    memory: round(ours.memory_mb["total"]! / upstream.memory_mb["total"]!),
+    rate: round(ours.podsPerSecond / upstream.podsPerSecond),
+    memory: round(ours.memoryMb["total"]! / upstream.memoryMb["total"]!),
   };
   return { ours, upstream, ratios };
 }

@@ -5,7 +5,7 @@ import { HostLoad, systemClock } from "@flotilla/process";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 import { shell } from "../../support/power-failure.ts";
-import { median, round, timed_s } from "./measure.ts";
+import { median, round, timedSeconds } from "./measure.ts";
 import { clusterUsage, total } from "./usage.ts";
 
 const PODS = 20;
@@ -43,23 +43,23 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
     const saves: number[] = [];
     const restores: number[] = [];
     for (let run = 0; run < Number(runs); run++) {
-      saves.push(await timed_s(() => cluster.flotilla(["snapshot", "save", `run${run}`])));
+      saves.push(await timedSeconds(() => cluster.flotilla(["snapshot", "save", `run${run}`])));
       // It returns when all pods are Ready.
-      restores.push(await timed_s(() => cluster.flotilla(["snapshot", "restore", `run${run}`, "--timeout", "600"])));
+      restores.push(await timedSeconds(() => cluster.flotilla(["snapshot", "restore", `run${run}`, "--timeout", "600"])));
     }
     load.stop();
     const restarted = clusterUsage(cluster);
     const size = Number(await shell(cluster, `data-${PODS - 1}`, "wc -c </data/file"));
     if (size !== POD_MEGABYTES * 1e6) throw new Error(`a restored file has ${size} bytes`);
     return {
-      save_s: round(median(saves)),
-      save_goal_s: 3,
-      restore_s: round(median(restores)),
-      restore_goal_s: 8,
-      save_s_all: saves.map((each) => round(each)),
-      restore_s_all: restores.map((each) => round(each)),
-      running_processes_cpu_s: round(total(restarted, "cpu_s"), 1),
-      runnable_per_core: load.summary().perCore,
+      saveSeconds: round(median(saves)),
+      saveGoalSeconds: 3,
+      restoreSeconds: round(median(restores)),
+      restoreGoalSeconds: 8,
+      saveSecondsAll: saves.map((each) => round(each)),
+      restoreSecondsAll: restores.map((each) => round(each)),
+      runningProcessesCpuSeconds: round(total(restarted, "cpuSeconds"), 1),
+      runnablePerCore: load.summary().perCore,
     };
   } finally {
     await cluster.destroy();

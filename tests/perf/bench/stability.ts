@@ -12,58 +12,58 @@ const WRITERS = 100;
 const VALUE = "x".repeat(1024);
 
 interface Results {
-  kill_ms: number;
-  kill_all_ms: number[];
-  stop_ms: number;
-  stop_all_ms: number[];
-  transfer_ms: number;
-  transfer_all_ms: number[];
-  end_ms: number;
-  end_all_ms: number[];
+  killMs: number;
+  killAllMs: number[];
+  stopMs: number;
+  stopAllMs: number[];
+  transferMs: number;
+  transferAllMs: number[];
+  endMs: number;
+  endAllMs: number[];
   busy: Busy;
 }
 
 interface Busy {
   seconds: number;
-  writes_per_s: number;
+  writesPerSecond: number;
   /** The longest time without any successful write. */
-  longestGap_ms: number;
+  longestGapMs: number;
   elections: number;
 }
 
 export default async function stability(args: string[] = []): Promise<Record<string, unknown>> {
   const rounds = Number(args[0] ?? 5);
-  const busy_s = Number(args[1] ?? 20);
-  const ours = await measure("bundle", rounds, busy_s);
+  const busySeconds = Number(args[1] ?? 20);
+  const ours = await measure("bundle", rounds, busySeconds);
   if (!hasRealEtcd()) return { ...ours, reference: "etcd is not installed" };
-  return { ...ours, etcd: await measure("etcd", rounds, busy_s), goals: { kill_ms: 300, transfer_ms: 30, elections: 0 } };
+  return { ...ours, etcd: await measure("etcd", rounds, busySeconds), goals: { killMs: 300, transferMs: 30, elections: 0 } };
 }
 
-async function measure(kind: Kind, rounds: number, busy_s: number): Promise<Results> {
+async function measure(kind: Kind, rounds: number, busySeconds: number): Promise<Results> {
   const cluster = await EtcdCluster.start(kind);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     await waitForLeader(clients);
     await waitForStableLeader(clients);
-    const busy = await underLoad(cluster, clients, busy_s);
+    const busy = await underLoad(cluster, clients, busySeconds);
     const many = async (once: () => Promise<number>) => {
       const took: number[] = [];
       for (let i = 0; i < rounds; i++) took.push(round(await once(), 0));
       return took;
     };
-    const transfer_all_ms = await many(() => transferLeadership(clients));
-    const kill_all_ms = await many(() => signalLeader(cluster, clients, "SIGKILL"));
-    const end_all_ms = await many(() => signalLeader(cluster, clients, "SIGTERM"));
-    const stop_all_ms = await many(() => signalLeader(cluster, clients, "SIGSTOP"));
+    const transferAllMs = await many(() => transferLeadership(clients));
+    const killAllMs = await many(() => signalLeader(cluster, clients, "SIGKILL"));
+    const endAllMs = await many(() => signalLeader(cluster, clients, "SIGTERM"));
+    const stopAllMs = await many(() => signalLeader(cluster, clients, "SIGSTOP"));
     return {
-      kill_ms: median(kill_all_ms),
-      kill_all_ms,
-      stop_ms: median(stop_all_ms),
-      stop_all_ms,
-      transfer_ms: median(transfer_all_ms),
-      transfer_all_ms,
-      end_ms: median(end_all_ms),
-      end_all_ms,
+      killMs: median(killAllMs),
+      killAllMs,
+      stopMs: median(stopAllMs),
+      stopAllMs,
+      transferMs: median(transferAllMs),
+      transferAllMs,
+      endMs: median(endAllMs),
+      endAllMs,
       busy,
     };
   } finally {
@@ -133,7 +133,7 @@ async function underLoad(cluster: EtcdCluster, clients: EtcdClient[], seconds: n
   const before = (await status(clients[leader]!)).raftTerm;
   const until = performance.now() + seconds * 1000;
   let written = 0;
-  let longestGap_ms = 0;
+  let longestGapMs = 0;
   let last = performance.now();
   try {
     const writer = async (w: number) => {
@@ -141,7 +141,7 @@ async function underLoad(cluster: EtcdCluster, clients: EtcdClient[], seconds: n
         await clients[(w + n) % clients.length]!.put(`busy/${w}/${n % 100}`, VALUE);
         written++;
         const now = performance.now();
-        longestGap_ms = Math.max(longestGap_ms, now - last);
+        longestGapMs = Math.max(longestGapMs, now - last);
         last = now;
       }
     };
@@ -152,8 +152,8 @@ async function underLoad(cluster: EtcdCluster, clients: EtcdClient[], seconds: n
   const terms = await Promise.all(clients.map(async (c) => (await status(c)).raftTerm));
   return {
     seconds,
-    writes_per_s: round(written / seconds, 0),
-    longestGap_ms: round(longestGap_ms, 0),
+    writesPerSecond: round(written / seconds, 0),
+    longestGapMs: round(longestGapMs, 0),
     elections: Math.max(...terms) - before + cluster.members.filter((m) => m.process!.exitCode !== null).length,
   };
 }

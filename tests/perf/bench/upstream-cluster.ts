@@ -53,7 +53,7 @@ export async function bootUpstream(binDir: string): Promise<number> {
   };
   try {
     await new Promise((resolve) => node.stdout!.once("data", resolve));
-    const from_ms = performance.now();
+    const fromMs = performance.now();
     const file = (name: string) => join(dir, name);
     writeConfigs(dir);
     start("containerd", "-c", file("containerd.toml"));
@@ -87,7 +87,7 @@ export async function bootUpstream(binDir: string): Promise<number> {
       const { status } = JSON.parse(stdout) as KubeNode;
       return isConditionTrue(status?.conditions, "Ready");
     });
-    return (performance.now() - from_ms) / 1000;
+    return (performance.now() - fromMs) / 1000;
   } finally {
     for (const child of [...children.reverse(), node]) await terminate(child);
     rmSync(dir, { recursive: true, force: true });
@@ -146,9 +146,9 @@ const controllerFlags = (pki: string): string[] => [
 ];
 
 async function until(what: string, check: () => Promise<boolean>): Promise<void> {
-  const end_ms = performance.now() + READY_TIMEOUT_MS;
+  const endMs = performance.now() + READY_TIMEOUT_MS;
   while (!(await check())) {
-    if (performance.now() > end_ms) throw new Error(`${what} of upstream's cluster isn't ready after ${READY_TIMEOUT_MS / 1000} s`);
+    if (performance.now() > endMs) throw new Error(`${what} of upstream's cluster isn't ready after ${READY_TIMEOUT_MS / 1000} s`);
     await new Promise((resolve) => setTimeout(resolve, 250));
   }
 }

@@ -38,7 +38,7 @@ export async function buildClusterBinaries(dir: string, log: Log): Promise<void>
   const cwd = join(gopath, "src/k8s.io/kubernetes");
   if (!existsSync(cwd)) symlinkSync(source, cwd);
   const env = { PATH: path, PWD: cwd, GOPATH: gopath, GO111MODULE: "off", CGO_ENABLED: "0", GOFLAGS: "" };
-  const build = (...args: string[]) => ok("go", args, { cwd, env, timeout_ms: 3_600_000 });
+  const build = (...args: string[]) => ok("go", args, { cwd, env, timeoutMs: 3_600_000 });
 
   const version = "k8s.io/kubernetes/vendor/k8s.io/component-base/version";
   const variables = { gitVersion: VERSION, gitMajor: "1", gitMinor: "20" };
@@ -65,6 +65,6 @@ async function generateOpenApi(cwd: string, gopath: string, build: (...args: str
   await ok(tool, ["-i", inputs, "-p", output, "-O", "zz_generated.openapi", "-h", header, "-r", report, "-o", join(gopath, "src")], {
     cwd,
     env: { PWD: cwd, PATH: [GO, process.env["PATH"]].join(delimiter), GOPATH: gopath, GO111MODULE: "off" },
-    timeout_ms: 900_000,
+    timeoutMs: 900_000,
   });
 }

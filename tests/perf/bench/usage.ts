@@ -12,13 +12,13 @@ export interface Usage {
    */
   component: string;
   /** CPU time of the process and its exited children. */
-  cpu_s: number;
+  cpuSeconds: number;
   /** Proportional set size. A page that n processes share counts as one nth for each. */
-  memory_mb: number;
+  memoryMb: number;
 }
 
 /** Linux always reports CPU time in hundredths of a second. */
-const TICKS_PER_S = 100;
+const TICKS_PER_SECOND = 100;
 
 /** Returns the usage of every process that is in the cluster's cgroup, or whose command line contains its directory. */
 export const clusterUsage = ({ home, stateDir, name }: TestCluster): Usage[] =>
@@ -41,13 +41,13 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
         .split(" ")
         .slice(11, 15)
         .map(Number);
-      const pss_kb = Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1] ?? 0);
+      const pssKb = Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1] ?? 0);
       return [
         {
           pid,
           component: bundle ? basename(bundle, ".mjs") : "other",
-          cpu_s: ticks.reduce((sum, n) => sum + n, 0) / TICKS_PER_S,
-          memory_mb: pss_kb / 1024,
+          cpuSeconds: ticks.reduce((sum, n) => sum + n, 0) / TICKS_PER_SECOND,
+          memoryMb: pssKb / 1024,
         },
       ];
     } catch {
@@ -56,4 +56,4 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
   });
 }
 
-export const total = (usages: readonly Usage[], of: "cpu_s" | "memory_mb"): number => usages.reduce((sum, usage) => sum + usage[of], 0);
+export const total = (usages: readonly Usage[], of: "cpuSeconds" | "memoryMb"): number => usages.reduce((sum, usage) => sum + usage[of], 0);

@@ -9,7 +9,7 @@ export async function untilBound(
   server: BenchApiServer,
   namespace: string,
   count: number,
-  limit_ms: number,
+  limitMs: number,
 ): Promise<{ done: Promise<void> }> {
   const path = `/api/v1/namespaces/${namespace}/pods?watch=true&fieldSelector=${encodeURIComponent("spec.nodeName!=")}`;
   return new Promise((opened, refused) => {
@@ -19,8 +19,8 @@ export async function untilBound(
       const done = new Promise<void>((resolve, reject) => {
         const timer = setTimeout(() => {
           watch.destroy();
-          reject(new Error(`${namespace}: ${seen} of ${count} pods have a node after ${limit_ms / 1000} s`));
-        }, limit_ms);
+          reject(new Error(`${namespace}: ${seen} of ${count} pods have a node after ${limitMs / 1000} s`));
+        }, limitMs);
         response.setEncoding("latin1").on("data", (text: string) => {
           const lines = (rest + text).split("\n");
           rest = lines.pop()!;

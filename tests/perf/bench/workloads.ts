@@ -5,9 +5,9 @@
 import { eventually } from "@flotilla/testing";
 import { Controllers, type Implementation, NO_UPSTREAM, UPSTREAM } from "../../support/controllers.ts";
 import { Pool } from "./api-client.ts";
-import { cpu_ms } from "./api-load.ts";
+import { cpuMs } from "./api-load.ts";
 import { BenchApiServer } from "./api-server.ts";
-import { median, round, timed_s } from "./measure.ts";
+import { median, round, timedSeconds } from "./measure.ts";
 import { untilBound } from "./workloads-bound.ts";
 
 const NODES = 5;
@@ -114,7 +114,7 @@ class Testbed {
     await this.createNamespace(namespace);
     const { done } = await untilBound(this.server, namespace, task.pods, TIMEOUT_MS);
     const path = `/${task.path.replace("NS", namespace)}`;
-    const took = await timed_s(async () => {
+    const took = await timedSeconds(async () => {
       await this.pool.send("POST", path, { metadata: { name: "w" }, spec: task.spec("w") });
       await done;
     });
@@ -129,7 +129,7 @@ class Testbed {
       const path = `/api/v1/namespaces/${namespace}/${resource}`;
       for (let i = 0; i < count; i++) await this.pool.send("POST", path, { metadata: { name: `o-${i}` }, ...body });
     }
-    return timed_s(() => this.removeNamespace(namespace));
+    return timedSeconds(() => this.removeNamespace(namespace));
   }
 
   /** Creates a namespace and waits for its service account, without which no pods are admitted. */
@@ -157,8 +157,8 @@ class Testbed {
   /** Returns the CPU seconds used so far by the API server, the controller manager and the scheduler. */
   cpu(): Record<string, number> {
     const [manager, scheduler] = this.controllers.pids;
-    const cpu_s = (pid: number) => round(cpu_ms([pid]) / 1000);
-    return { apiServer: cpu_s(this.server.pids[0]!), manager: cpu_s(manager!), scheduler: cpu_s(scheduler!) };
+    const cpuSeconds = (pid: number) => round(cpuMs([pid]) / 1000);
+    return { apiServer: cpuSeconds(this.server.pids[0]!), manager: cpuSeconds(manager!), scheduler: cpuSeconds(scheduler!) };
   }
 
   async stop(): Promise<void> {
@@ -188,10 +188,10 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
     const references = names.filter((name) => name !== "ours");
     return {
       rounds,
-      ...Object.fromEntries(names.map((name) => [`${name}_s`, rounded(medians(name))])),
+      ...Object.fromEntries(names.map((name) => [`${name}Seconds`, rounded(medians(name))])),
       ...(testbeds["ours"] ? Object.fromEntries(references.map((name) => [`times_${name}`, ratios(name)])) : {}),
-      goal_times: 1,
-      cpu_s: Object.fromEntries(names.map((name) => [name, testbeds[name]!.cpu()])),
+      goalTimes: 1,
+      cpuSeconds: Object.fromEntries(names.map((name) => [name, testbeds[name]!.cpu()])),
     };
   } finally {
     await Promise.all(Object.values(testbeds).map((testbed) => testbed.stop()));

@@ -60,7 +60,7 @@ export default async function soak(argv: string[]): Promise<number> {
 
 /** Starts the cluster with both applications. */
 async function prepare(cluster: TestCluster): Promise<LedgerClient> {
-  await ok("sh", ["examples/dockercoins/build.sh", "--no-docker"], { timeout_ms: 300_000 });
+  await ok("sh", ["examples/dockercoins/build.sh", "--no-docker"], { timeoutMs: 300_000 });
   const size = ["--control-planes", String(NODES.controlPlanes.length), "--workers", String(NODES.workers.length)];
   await cluster.flotilla(["up", "--runtime", "process", "--failover", "fast", ...size]);
   const add = (name: string, ...command: string[]) =>
@@ -80,7 +80,7 @@ async function runExperiment(cluster: TestCluster, seed: number, dir: string): P
   writeFileSync(file, JSON.stringify(randomExperiment(seed, NODES), null, 2));
   console.log(`seed ${seed}`);
   const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--report", dir], {
-    timeout_ms: EXPERIMENT_TIMEOUT_MS,
+    timeoutMs: EXPERIMENT_TIMEOUT_MS,
   });
   console.log(stdout + stderr);
   // Exit codes 2 and 3 mean that a fault had no target or no effect, for example because another fault had powered off its node.

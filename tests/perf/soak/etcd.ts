@@ -26,8 +26,8 @@ export default async function soak(argv: string[]): Promise<number> {
   const outcomes: HistoryOutcome[] = [];
   for (let seed = Number(values.seed); outcomes.length === 0 || performance.now() < until; seed++) {
     const members = Number(values.members) || (seed % 2 === 0 ? 5 : 3);
-    const length_ms = Number(values.seconds) * 1000;
-    const outcome = await runHistory({ seed, members, clients: Number(values.clients), length_ms, faults: values.faults?.split(",") });
+    const lengthMs = Number(values.seconds) * 1000;
+    const outcome = await runHistory({ seed, members, clients: Number(values.clients), lengthMs, faults: values.faults?.split(",") });
     outcomes.push(outcome);
     const { operations } = outcome.recorder;
     const verdict = outcome.violations.length > 0 ? "VIOLATION" : (outcome.undecided ?? "linearizable");

@@ -59,7 +59,7 @@ export default async function soak(argv: string[]): Promise<number> {
     const snapshots: Snapshot[] = [];
     const dirs = new Set<string>();
     for (let round = 0; round <= rounds; round++) {
-      const began_ms = performance.now();
+      const beganMs = performance.now();
       // The first round only fills caches and lets V8 compile what is used often.
       const fraction = round === 0 ? 0.5 : 1;
       const many = (count: number) => Math.ceil(count * fraction);
@@ -70,16 +70,16 @@ export default async function soak(argv: string[]): Promise<number> {
         leaderChanges: many(perRound(values["leader-changes"])),
         connections: many(perRound(values.connections)),
       });
-      const work_s = (performance.now() - began_ms) / 1000;
+      const workSeconds = (performance.now() - beganMs) / 1000;
       await new Promise((done) => setTimeout(done, CLEANUP_WAIT_MS));
       const takesSnapshot = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
       const census = await sampleResources(join(cluster.stateDir, "leaks"), dirs, takesSnapshot);
-      const etcd = { what: "etcd", unit: "disk space", value: await testbed.leaders.size_bytes() } as const;
+      const etcd = { what: "etcd", unit: "disk space", value: await testbed.leaders.sizeBytes() } as const;
       const pods = round * (simulated + containers);
       if (takesSnapshot) snapshots.push({ pods, heaps: census.heaps });
       if (round > 0) points.push({ pods, readings: [...census.readings, etcd] });
       console.log(
-        `round ${round} of ${rounds}: ${work_s.toFixed(0)} s of work, ${((performance.now() - began_ms) / 1000).toFixed(0)} s in all`,
+        `round ${round} of ${rounds}: ${workSeconds.toFixed(0)} s of work, ${((performance.now() - beganMs) / 1000).toFixed(0)} s in all`,
       );
       if (points.length < 3) continue;
       const growths = growthOf(points);
@@ -128,7 +128,7 @@ class Testbed {
     const { hostname, port } = new URL((await cluster.flotilla(["service", "web", "--url"])).trim());
     const service = { host: hostname, port: Number(port) };
     await eventually("the Service responds", async () => (await makeConnections(service.host, service.port, 1)) === 0);
-    const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeout_ms: 30_000 });
+    const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeoutMs: 30_000 });
     const nodes = (await cluster.status()).nodes.filter(({ role }) => role === "control-plane");
     const leaders = new EtcdLeaders(
       join(cluster.stateDir, "leaks"),

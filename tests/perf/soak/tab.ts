@@ -34,20 +34,20 @@ export default async function soak(argv: string[]): Promise<number> {
   const site = await serveDirectory(dir);
   const tab = await (values.firefox ? openFirefox : openChromium)();
   try {
-    const started_ms = Date.now();
+    const startedMs = Date.now();
     await tab.open(`${site.address}#scenario=${encodeURIComponent(busyHour(minutes, Number(values.speed)))}`);
     const snapshots: Snapshot[] = [];
     for (let passed = 0; passed < minutes; ) {
       const next = Math.floor(passed) + 1;
-      while ((passed = (Number(await tab.evaluate(TIME)) - started_ms) / MINUTE_MS) < next) await delay(POLL_INTERVAL_MS);
+      while ((passed = (Number(await tab.evaluate(TIME)) - startedMs) / MINUTE_MS) < next) await delay(POLL_INTERVAL_MS);
       const snapshot = { minutes: passed, memory: await tab.memory() };
       snapshots.push(snapshot);
       const sizes = Object.entries(snapshot.memory).map(([what, bytes]) => `${what} ${megabytes(bytes)}`);
       console.log(`${snapshot.minutes.toFixed(0)} min: ${sizes.join(", ")}. ${await tab.evaluate(STATE)}`);
     }
     const growths = growthOf(snapshots);
-    for (const { what, before_bytes, after_bytes, isFlat } of growths)
-      console.log(`${what}: ${megabytes(before_bytes)}, then ${megabytes(after_bytes)}: ${isFlat ? "flat" : "IT GROWS"}`);
+    for (const { what, beforeBytes, afterBytes, isFlat } of growths)
+      console.log(`${what}: ${megabytes(beforeBytes)}, then ${megabytes(afterBytes)}: ${isFlat ? "flat" : "IT GROWS"}`);
     return growths.every(({ isFlat }) => isFlat) ? 0 : 1;
   } finally {
     await tab.close();

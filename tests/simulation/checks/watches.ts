@@ -35,8 +35,8 @@ export class Watcher {
     if (this.revision === 0) this.revision = Number((await client.list(Pods)).resourceVersion);
     const seen: Seen = { from: this.revision, events: [] };
     this.watches.push(seen);
-    const timeout_seconds = Math.ceil(this.simulator.between(5, 60));
-    for await (const event of client.watch(Pods, { resourceVersion: String(this.revision), allowBookmarks: true, timeout_seconds })) {
+    const timeoutSeconds = Math.ceil(this.simulator.between(5, 60));
+    for await (const event of client.watch(Pods, { resourceVersion: String(this.revision), allowBookmarks: true, timeoutSeconds })) {
       if (event.type === "BOOKMARK") this.revision = Number(event.resourceVersion);
       else {
         const { metadata } = event.object as Pod;

@@ -8,7 +8,7 @@ import type { Resource } from "../../../services/apiserver/src/integration/diffe
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 
 /** Go iterates over maps in random order, so upstream finds validation errors in varying order, and some errors report only the first. */
-export const ATTEMPTS_MAX = 8;
+export const MAX_ATTEMPTS = 8;
 
 /**
  * Upstream's watch cache may lag behind etcd. A watch from version 0 may then start with an older version of the object, and any watch may
@@ -77,12 +77,12 @@ export class Comparator {
     const name = `x${this.names++}`;
     const verdicts = await this.try(tried, resource, name);
     if (!this.upstream || !this.allowances.some((allowed) => allowed.name === NONDETERMINISTIC)) return verdicts;
-    for (const pause_ms of PAUSES_MS) {
+    for (const pauseMs of PAUSES_MS) {
       const steps = stepsOf(tried, resource, name).slice(0, verdicts.findLastIndex(({ kind }) => kind !== undefined) + 1);
       if (steps.length === 0) break;
       const upstream = new CaseRunner(this.upstream);
       for (const [index, step] of steps.entries()) {
-        await sleep(pause_ms);
+        await sleep(pauseMs);
         const verdict = classify(await upstream.send(step), verdicts[index]!.flotilla, this.allowances);
         const isExplained = verdicts[index]!.kind !== undefined && verdict.kind === undefined && !verdict.allowed.includes(CRASHES);
         if (isExplained) verdicts[index] = { ...verdict, allowed: [...verdict.allowed, NONDETERMINISTIC] };
@@ -106,7 +106,7 @@ export class Comparator {
   private async retry(upstream: Responder, step: Step, first: Verdict): Promise<Verdict> {
     if (first.kind === undefined) return first;
     if (!mayBeLate(step) && (accepted(first.upstream) || accepted(first.flotilla))) return first;
-    for (let attempt = 1; attempt < ATTEMPTS_MAX; attempt++) {
+    for (let attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
       const verdict = classify(await upstream.send(step), first.flotilla, this.allowances);
       if (verdict.kind === undefined) return verdict;
     }

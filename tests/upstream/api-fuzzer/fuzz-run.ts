@@ -9,9 +9,9 @@ import { shrink, signature } from "./shrink.ts";
 import { Summary } from "./summary.ts";
 import { RecordedResponses, transcript } from "./transcript.ts";
 
-const GROUPS_SHOWN_MAX = 60;
+const MAX_GROUPS_SHOWN = 60;
 /** Shrinking a case takes some hundred requests. */
-const SHRINKING_MS_MAX = 300_000;
+const MAX_SHRINKING_MS = 300_000;
 
 interface Group {
   count: number;
@@ -78,14 +78,14 @@ export class FuzzRun {
 
   print(): void {
     for (const line of this.summary.lines) console.log(line);
-    for (const [key, { count }] of this.sorted.slice(0, GROUPS_SHOWN_MAX))
+    for (const [key, { count }] of this.sorted.slice(0, MAX_GROUPS_SHOWN))
       console.log(`${String(count).padStart(6)}  ${key.slice(0, 180)}`);
   }
 
   /** Shrinks an example of each group, as long as there is time, and writes all of them to the file. */
   async writeCases(file: string, shrinks: boolean): Promise<void> {
     const cases = new Map<string, object>();
-    const end = performance.now() + (shrinks ? SHRINKING_MS_MAX : 0);
+    const end = performance.now() + (shrinks ? MAX_SHRINKING_MS : 0);
     for (const [group, { count, example, verdict }] of this.sorted) {
       const isLate = performance.now() >= end;
       const first = { small: example, verdict };

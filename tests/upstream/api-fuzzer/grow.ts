@@ -21,8 +21,8 @@ export function schemaOf({ apiVersion, kind }: CreatedObject): StructType | unde
 const SET_BY_REQUEST = new Set(["name", "namespace", "generateName", "managedFields"]);
 export const isChosen = ({ json }: Field, { name }: StructType): boolean => name === "meta/v1.ObjectMeta" && SET_BY_REQUEST.has(json);
 /** Values within added values are added only up to this depth. */
-const DEPTH_MAX = 4;
-const FIELDS_MAX = 3;
+const MAX_DEPTH = 4;
+const MAX_FIELDS = 3;
 
 const TEXTS = ["a", "a", "a", "a-b", "example.com/a", "/a", "a.b", "", "A b", "1"];
 /** What people write into fields with such names. The first pattern that matches counts. */
@@ -65,7 +65,7 @@ export function grown<T extends CreatedObject>(object: T, random: Random): T {
   const schema = schemaOf(object);
   if (schema === undefined) return object;
   const copy = structuredClone(object);
-  for (let count = 1 + randomInt(random, FIELDS_MAX); count > 0; count--) {
+  for (let count = 1 + randomInt(random, MAX_FIELDS); count > 0; count--) {
     const open = [...structs(copy, schema)].map(({ tree, type }) => ({ tree, missing: missing(tree, type) }));
     const places = open.filter((place) => place.missing.length > 0);
     if (places.length === 0) break;
@@ -163,7 +163,7 @@ export function valuesOf(field: Field): readonly unknown[] {
 function structValue(type: StructType, random: Random, depth: number): Tree {
   const tree: Tree = {};
   for (const field of type.fields.values()) {
-    const isSelected = !field.optional || (depth < DEPTH_MAX && randomInt(random, 2 + depth) === 0);
+    const isSelected = !field.optional || (depth < MAX_DEPTH && randomInt(random, 2 + depth) === 0);
     if (isSelected && !isStatus(field)) tree[field.json] = makeValue(field, random, depth + 1);
   }
   return tree;

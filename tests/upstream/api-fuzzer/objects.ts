@@ -5,7 +5,7 @@ import { parseAllDocuments } from "yaml";
 import type { CreatedObject } from "../../../services/apiserver/src/integration/differential/cases.ts";
 
 /** Larger files are generated ones, such as schemas. */
-const FILE_BYTES_MAX = 200_000;
+const MAX_FILE_BYTES = 200_000;
 
 function* files(path: string): Generator<string> {
   if (statSync(path).isFile()) {
@@ -20,7 +20,7 @@ function* files(path: string): Generator<string> {
 }
 
 function documents(file: string): unknown[] {
-  if (statSync(file).size > FILE_BYTES_MAX) return [];
+  if (statSync(file).size > MAX_FILE_BYTES) return [];
   try {
     const text = readFileSync(file, "utf8");
     if (file.endsWith(".json")) return [JSON.parse(text)];

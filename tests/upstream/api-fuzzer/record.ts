@@ -9,7 +9,7 @@ import { forAll } from "./concurrent.ts";
 
 const FILE = fileURLToPath(new URL("../../../services/apiserver/src/integration/differential/recorded.jsonl", import.meta.url));
 /** Longer responses are omitted to keep the file small. */
-const LENGTH_MAX = 2_000;
+const MAX_LENGTH = 2_000;
 const keyOf = (each: Case) => JSON.stringify(caseOf(each));
 
 /** Adds the cases in the files to the recorded ones. A case whose responses differ is omitted until that is fixed. */
@@ -45,5 +45,5 @@ async function responseTo(
     return undefined;
   }
   const upstream = JSON.parse(JSON.stringify(normal(last.upstream)).replaceAll(name, "<name>")) as RecordedCase["upstream"];
-  return JSON.stringify(upstream).length <= LENGTH_MAX ? { ...caseOf(each), upstream } : undefined;
+  return JSON.stringify(upstream).length <= MAX_LENGTH ? { ...caseOf(each), upstream } : undefined;
 }

@@ -6,7 +6,7 @@ import type { Comparator } from "./comparator.ts";
 import { at, fieldPaths, remove } from "./damage.ts";
 
 /** Each round tries to leave out every step and every field once. */
-const ROUNDS_MAX = 3;
+const MAX_ROUNDS = 3;
 
 /** Names a difference without its values, so that the same fault in another object has the same name. */
 export function signature({ kind, differences, upstream, flotilla }: Verdict): string {
@@ -34,7 +34,7 @@ export async function shrink(
     verdict = last;
     return true;
   };
-  for (let round = 0; round < ROUNDS_MAX; round++) {
+  for (let round = 0; round < MAX_ROUNDS; round++) {
     let smaller = false;
     for (let step = small.changes.length - 2; step >= 0; step--) smaller = (await keeps(without(small, step))) || smaller;
     for (const candidate of fieldsLeftOut(small)) smaller = (await keeps(candidate())) || smaller;

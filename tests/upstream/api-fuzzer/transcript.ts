@@ -7,7 +7,7 @@ import { CaseRunner } from "../../../services/apiserver/src/integration/differen
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 import type { CaseGenerator } from "./case-generator.ts";
-import { ATTEMPTS_MAX, mayBeLate, type Server } from "./comparator.ts";
+import { MAX_ATTEMPTS, mayBeLate, type Server } from "./comparator.ts";
 import { forAll } from "./concurrent.ts";
 
 /** A case with upstream's responses. */
@@ -20,7 +20,7 @@ export interface TranscriptEntry {
 }
 
 /** The number of attempts for a watch that may lag. */
-const WATCHES_MAX = 2;
+const MAX_WATCHES = 2;
 
 const isRejected = ({ status }: ApiResponse) => status >= 400;
 /** The causes of an error come in any order, and some errors without causes name any of several problems. */
@@ -61,7 +61,7 @@ async function responsesTo(server: Server, tried: Case, resources: ReadonlyMap<s
   for (const step of stepsOf(tried, resource, name)) {
     const first = await runner.send(step);
     const different = new Map([[JSON.stringify(first), first]]);
-    const times = isRejected(first) && mayVary(first) ? ATTEMPTS_MAX : mayBeLate(step) ? WATCHES_MAX : 1;
+    const times = isRejected(first) && mayVary(first) ? MAX_ATTEMPTS : mayBeLate(step) ? MAX_WATCHES : 1;
     for (let more = 1; more < times; more++) {
       const next = await runner.send(step);
       different.set(JSON.stringify(next), next);

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, wri
 import { join } from "node:path";
 import { ok } from "../../support/run.ts";
 
-const LONG = { timeout_ms: 900_000 };
+const LONG = { timeoutMs: 900_000 };
 
 /**
  * Unpacks the packages and all their dependencies into `root`. Their install scripts are not run, so this function creates the

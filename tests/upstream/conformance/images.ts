@@ -111,7 +111,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     async fill(root) {
       addBinary(root, "agnhost", "agnhost");
       symlinkSync("agnhost", join(root, "agnhost-2"));
-      const { cert, key } = createCa("localhost", { now_ms: Date.now(), random: systemRandom });
+      const { cert, key } = createCa("localhost", { nowMs: Date.now(), random: systemRandom });
       writeFileSync(join(root, "localhost.crt"), cert);
       writeFileSync(join(root, "localhost.key"), key);
       mkdirSync(join(root, "uploads"));

@@ -41,7 +41,7 @@ interface Descriptor {
 
 const OCI = "application/vnd.oci.image";
 const NAME = "org.opencontainers.image.ref.name";
-const LONG = { timeout_ms: 600_000 };
+const LONG = { timeoutMs: 600_000 };
 
 export async function writeLayout(images: readonly Image[], dir: string): Promise<void> {
   mkdirSync(dirname(dir), { recursive: true });

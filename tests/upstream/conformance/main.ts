@@ -95,13 +95,13 @@ export default async function conformance(argv: string[]): Promise<number> {
   }
 
   const minutes = values.minutes === undefined ? Number.POSITIVE_INFINITY : Number(values.minutes);
-  const until_ms = performance.now() + minutes * 60_000;
+  const untilMs = performance.now() + minutes * 60_000;
   const interruption = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => interruption.abort());
   const run = (suite: Omit<Suite, "programs" | "logs">) =>
     runAll({ programs, logs: join(dir, name), ...suite }, specs, file, {
       processes: Number(values.processes),
-      until_ms,
+      untilMs,
       interrupted: interruption.signal,
     });
   if (values.kubeconfig !== undefined) await run({ kubeconfig: resolve(values.kubeconfig), environment: {} });

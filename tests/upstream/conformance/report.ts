@@ -46,7 +46,7 @@ const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
   ],
 ];
 
-const REASON_CHARACTERS_MAX = 200;
+const MAX_REASON_CHARACTERS = 200;
 
 const explanationOf = (name: string, { reason = "" }: Result): string | undefined =>
   EXPLAINED.find(([pattern]) => pattern.test(`${name}\n${reason}`))?.[1];
@@ -139,7 +139,7 @@ function cell(names: readonly string[], { specs }: Results): string {
 }
 
 /** Cuts off the parts of objects that the suite prints after its message. */
-const shorten = (reason: string): string => (reason.length > REASON_CHARACTERS_MAX ? `${reason.slice(0, REASON_CHARACTERS_MAX)}…` : reason);
+const shorten = (reason: string): string => (reason.length > MAX_REASON_CHARACTERS ? `${reason.slice(0, MAX_REASON_CHARACTERS)}…` : reason);
 
 /** Specs that fail for the same known reason share a line. */
 function failureLines(names: readonly string[], results: readonly Results[]): string[] {

@@ -5,7 +5,7 @@ export interface Pace {
   /** How many processes of the suite run at the same time. */
   processes: number;
   /** No spec starts after this time of performance.now(). */
-  until_ms: number;
+  untilMs: number;
   /** Aborted when the user interrupts the run. The suite's processes get the same signal and exit too. */
   interrupted: AbortSignal;
 }
@@ -30,7 +30,7 @@ export async function runAll(
   suite: Suite,
   specs: readonly Spec[],
   file: ResultFile,
-  { processes, until_ms, interrupted }: Pace,
+  { processes, untilMs, interrupted }: Pace,
 ): Promise<void> {
   const parallel = specs.filter(({ serial }) => !serial).map(({ name }) => name);
   await runSome(parallel, processes);
@@ -47,7 +47,7 @@ export async function runAll(
   async function runSome(names: readonly string[], concurrency: number): Promise<void> {
     const queue = interleaved(names);
     const worker = async () => {
-      while (queue.length > 0 && performance.now() < until_ms && !interrupted.aborted) {
+      while (queue.length > 0 && performance.now() < untilMs && !interrupted.aborted) {
         const batch = queue.splice(0, Math.min(BATCH, Math.ceil(queue.length / concurrency)));
         const date = new Date().toISOString().slice(0, 10);
         for (const [name, outcome] of await runSpecs(suite, batch)) {

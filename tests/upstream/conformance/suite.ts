@@ -44,14 +44,14 @@ interface SpecReport {
 
 const SUITE_NAME = "Kubernetes e2e suite";
 /** The longest specs watch the kubelets' use of resources for 20 minutes, after they have started 100 pods on each node. */
-const SPEC_MINUTES_MAX = 30;
+const MAX_SPEC_MINUTES = 30;
 
 /** Returns all specs, sorted by name. Listing them takes seconds, so the result is cached in the directory `cache`. */
 export async function listSpecs({ e2e }: Programs, cache: string): Promise<Spec[]> {
   const cacheFile = join(cache, `specs-${Math.round(statSync(e2e).mtimeMs)}.json`);
   if (existsSync(cacheFile)) return JSON.parse(readFileSync(cacheFile, "utf8"));
   const flags = ["-kubeconfig=none", "-ginkgo.dry-run", "-ginkgo.silence-skips", "-ginkgo.succinct"];
-  const { specs } = await withReport((report) => ok(e2e, [...flags, report], { timeout_ms: 120_000 }));
+  const { specs } = await withReport((report) => ok(e2e, [...flags, report], { timeoutMs: 120_000 }));
   const sorted = specs.map(specOf).sort((a, b) => (a.name < b.name ? -1 : 1));
   mkdirSync(cache, { recursive: true });
   writeFileSync(cacheFile, JSON.stringify(sorted));
@@ -80,12 +80,12 @@ export async function runSpecs(suite: Suite, names: readonly string[]): Promise<
     "disable-log-dump": "true",
     "ginkgo.no-color": "true",
     "ginkgo.silence-skips": "true",
-    "ginkgo.timeout": `${names.length * SPEC_MINUTES_MAX}m`,
+    "ginkgo.timeout": `${names.length * MAX_SPEC_MINUTES}m`,
     "ginkgo.focus": `^${SUITE_NAME} (?:${names.map(patternOf).join("|")})$`,
   };
   const args = Object.entries(flags).map(([flag, value]) => `-${flag}=${value}`);
-  const timeout_ms = (names.length * SPEC_MINUTES_MAX + 2) * 60_000;
-  const { specs, before, result } = await withReport((report) => run(programs.e2e, [...args, report], { timeout_ms, env: environment }));
+  const timeoutMs = (names.length * MAX_SPEC_MINUTES + 2) * 60_000;
+  const { specs, before, result } = await withReport((report) => run(programs.e2e, [...args, report], { timeoutMs, env: environment }));
   const reports = new Map(specs.map((report) => [nameOf(report), report]));
   const problem = before ?? `${result.stdout}${result.stderr}`.trim().split("\n").at(-1) ?? "";
   mkdirSync(logs, { recursive: true });
@@ -102,8 +102,8 @@ export async function runSpecs(suite: Suite, names: readonly string[]): Promise<
 /** Returns the name of a spec's log. Many specs begin alike, so of a long name the end is kept, too. */
 export const logName = (name: string): string => `${withoutMiddle(name.replace(/[^\w]+/g, "-").replace(/^-|-$/g, ""), 240, "--")}.log`;
 
-const withoutMiddle = (text: string, length_max: number, gap: string): string =>
-  text.length <= length_max ? text : text.slice(0, length_max / 3) + gap + text.slice((-2 * length_max) / 3);
+const withoutMiddle = (text: string, maxLength: number, gap: string): string =>
+  text.length <= maxLength ? text : text.slice(0, maxLength / 3) + gap + text.slice((-2 * maxLength) / 3);
 
 /** @param problem why the suite did not run the specs, if it ran none */
 export function outcomeOf(report: SpecReport | undefined, problem: string): Outcome {

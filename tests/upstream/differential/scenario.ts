@@ -36,8 +36,8 @@ export class ScenarioContext {
   remove = (resource: string, name: string, options: object = {}): Promise<Json> => this.api.remove(this.path(resource, name), options);
   list = (resource: string): Promise<Json[]> => this.api.list(this.path(resource));
 
-  until(what: string, condition: () => Promise<boolean>, timeout_ms = TIMEOUT_MS): Promise<boolean> {
-    return eventually(`${this.side.implementation}: ${what}`, condition, timeout_ms, POLL_INTERVAL_MS);
+  until(what: string, condition: () => Promise<boolean>, timeoutMs = TIMEOUT_MS): Promise<boolean> {
+    return eventually(`${this.side.implementation}: ${what}`, condition, timeoutMs, POLL_INTERVAL_MS);
   }
 
   /** Waits until an object's status has these values. */

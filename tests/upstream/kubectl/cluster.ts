@@ -12,7 +12,7 @@ import {
   scheduler,
 } from "@flotilla/playground/simulation";
 
-const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 64 << 20 };
+const LIMITS = { snapshotCount: 10_000, maxLogEntries: 5000, maxSegmentBytes: 64 << 20 };
 /** The virtual time between polls of a command. */
 const STEP_MS = 20;
 const STARTUP_MS = 5000;
@@ -51,7 +51,7 @@ export class MemoryCluster {
       started: ({ metrics, handle }) => {
         const { clock } = this;
         const deps = { clock, random: simulator.random, log: silent, metrics };
-        const handler = new HttpHandler(deps, { requestTimeout_ms: 60_000, goawayChance: 0 }, handle);
+        const handler = new HttpHandler(deps, { requestTimeoutMs: 60_000, goawayChance: 0 }, handle);
         this.http.on("request", (request, response) => void handler.request(request, response));
         this.http.on("upgrade", (request, socket, head) => void handler.upgrade(request, socket, head));
       },

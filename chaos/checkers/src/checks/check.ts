@@ -8,7 +8,7 @@ export type Verdict<I, O> =
   | { readonly verdict: "violation"; readonly message: string; readonly partition: readonly Operation<I, O>[] };
 
 /** The search gives up after this many steps. Correct histories need far fewer. */
-const STEPS_MAX = 2_000_000;
+const MAX_STEPS = 2_000_000;
 
 /**
  * Checks whether a history is linearizable: whether its operations have a total order that the model allows and that respects real time. As
@@ -18,12 +18,12 @@ const STEPS_MAX = 2_000_000;
 export function checkLinearizable<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  steps_max = STEPS_MAX,
+  maxSteps = MAX_STEPS,
 ): Verdict<I, O> {
   let undecided: Verdict<I, O> | undefined;
   for (const [key, group] of partition(model, operations)) {
-    const result = search(model, group, steps_max);
-    if (result.verdict === "undecided") undecided = { verdict: "undecided", message: `${key}: gave up after ${steps_max} steps` };
+    const result = search(model, group, maxSteps);
+    if (result.verdict === "undecided") undecided = { verdict: "undecided", message: `${key}: gave up after ${maxSteps} steps` };
     if (result.verdict !== "violation") continue;
     const line = (o: Operation<I, O>) => `  client ${o.client} [${o.call}, ${o.return}] ${model.describe(o.input, o.output)}`;
     const message = [

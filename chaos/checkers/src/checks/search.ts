@@ -32,10 +32,10 @@ interface Frame<S> {
  *   which it comes now.
  * - Indeterminate operations are tried only if no completed operation fits. They may also be omitted, since they may never have happened.
  *
- * @param steps_max how many operations to try before giving up
+ * @param maxSteps how many operations to try before giving up
  */
-export function search<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[], steps_max: number): SearchResult<I, O> {
-  return new Search(model, operations).run(steps_max);
+export function search<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[], maxSteps: number): SearchResult<I, O> {
+  return new Search(model, operations).run(maxSteps);
 }
 
 class Search<S, I, O> {
@@ -61,7 +61,7 @@ class Search<S, I, O> {
     this.left = this.known.length;
   }
 
-  run(steps_max: number): SearchResult<I, O> {
+  run(maxSteps: number): SearchResult<I, O> {
     let longest: Operation<I, O>[] = [];
     let depth = -1;
     let stuck = this.operation(0, false);
@@ -74,7 +74,7 @@ class Search<S, I, O> {
       }
       const candidate = this.candidate(at);
       if (candidate) {
-        if (++steps > steps_max) return { verdict: "undecided" };
+        if (++steps > maxSteps) return { verdict: "undecided" };
         if (this.tryTo(candidate.op, candidate.unknown)) at = { unknown: false, node: this.list.first };
         else at = candidate.next;
         continue;

@@ -5,7 +5,7 @@ import { search } from "./search.ts";
 type KvOperation = Operation<KvInput, KvOutput>;
 
 /** A search that takes more steps is given up, and counts as if it had found no violation. */
-const STEPS_MAX = 50_000;
+const MAX_STEPS = 50_000;
 
 /**
  * Minimizes a non-linearizable history to a small counterexample. `stuck` is an operation in it that cannot be linearized.
@@ -20,7 +20,7 @@ export function shorten(operations: readonly KvOperation[]): { operations: reado
   const simplified = [valuesOnly, withoutCounts].map((change) => operations.map(change)).filter(isViolation);
   const found = simplified.length > 0 ? simplified.map((each) => drop(each, true)) : [drop(operations, false)];
   const remaining = found.reduce((best, each) => (each.length < best.length ? each : best));
-  const result = search(kvModel, remaining, STEPS_MAX);
+  const result = search(kvModel, remaining, MAX_STEPS);
   return {
     operations: [...remaining].sort((a, b) => a.call - b.call),
     stuck: result.verdict === "violation" ? result.stuck : remaining.at(-1)!,
@@ -47,7 +47,7 @@ function drop(operations: readonly KvOperation[], writes: boolean): readonly KvO
 }
 
 const isViolation = (operations: readonly KvOperation[]): boolean =>
-  operations.some(({ output }) => output !== undefined) && search(kvModel, operations, STEPS_MAX).verdict === "violation";
+  operations.some(({ output }) => output !== undefined) && search(kvModel, operations, MAX_STEPS).verdict === "violation";
 
 /** Returns the shortest prefix of the history that is a violation. Operations that returned later count as indeterminate. */
 function firstViolation(operations: readonly KvOperation[]): readonly KvOperation[] {

@@ -24,10 +24,10 @@ export class OperationChooser {
     this.random = random;
   }
 
-  /** @param now_ms time since the beginning, by the same clock for all clients */
-  choose(now_ms: number): KvInput {
+  /** @param nowMs time since the beginning, by the same clock for all clients */
+  choose(nowMs: number): KvInput {
     const { random } = this;
-    const generation = Math.floor(now_ms / KEY_LIFE_MS);
+    const generation = Math.floor(nowMs / KEY_LIFE_MS);
     const keyAt = (i: number) => `${this.prefix}${String(generation).padStart(4, "0")}/${i}`;
     const i = randomInt(random, KEYS);
     const key = keyAt(i);

@@ -7,7 +7,7 @@ import { watch } from "./operate.ts";
 const RETRY_MS = 50;
 const POLL_INTERVAL_MS = 25;
 /** A stream that is idle this long may belong to a paused or partitioned member, so it is reopened on another member. */
-const SILENT_MS_MAX = 3000;
+const MAX_SILENT_MS = 3000;
 
 export interface EtcdWatcherOptions {
   readonly name: string;
@@ -57,9 +57,9 @@ export class EtcdWatcher {
    * Waits until the watcher has received everything up to `revision`, and stops it. After a timeout, the later check reports what is
    * missing.
    */
-  async waitForRevision(revision: number, limit_ms: number): Promise<void> {
-    const end_ms = this.clock.monotonic() + limit_ms;
-    while (this.shown < revision && this.clock.monotonic() < end_ms) await sleep(this.clock, POLL_INTERVAL_MS);
+  async waitForRevision(revision: number, limitMs: number): Promise<void> {
+    const endMs = this.clock.monotonic() + limitMs;
+    while (this.shown < revision && this.clock.monotonic() < endMs) await sleep(this.clock, POLL_INTERVAL_MS);
     this.stop();
     Object.assign(this.streams.at(-1) ?? {}, { until: revision } satisfies Partial<WatchStream>);
   }
@@ -76,11 +76,11 @@ export class EtcdWatcher {
     const stream: WatchStream = { name: `${name}/${this.streams.length}`, ...range, responses };
     this.streams.push(stream);
     this.recording.streams.push(stream);
-    let lastResponse_ms = clock.monotonic();
+    let lastResponseMs = clock.monotonic();
     let closed = false;
     const watching = await watch(client, range, (response) => {
       if (closed) return;
-      lastResponse_ms = clock.monotonic();
+      lastResponseMs = clock.monotonic();
       responses.push(response);
       const last = response.events.at(-1)?.mod;
       if (last === undefined) return;
@@ -90,7 +90,7 @@ export class EtcdWatcher {
     void watching.ended.then(() => {
       closed = true;
     });
-    while (!closed && !this.stopped.signal.aborted && clock.monotonic() - lastResponse_ms < SILENT_MS_MAX) {
+    while (!closed && !this.stopped.signal.aborted && clock.monotonic() - lastResponseMs < MAX_SILENT_MS) {
       await sleep(clock, POLL_INTERVAL_MS, this.stopped.signal);
     }
     closed = true;

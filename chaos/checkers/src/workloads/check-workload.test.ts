@@ -13,7 +13,7 @@ function history(...lines: string[]): ClientOperation[] {
   return lines.map((line, i) => {
     const [type, f, value = "null", server] = line.replace("final ", "").split(" ");
     const [node, term] = server?.split("/") ?? [];
-    const times = { invoked_ms: 100 * i, completed_ms: 100 * i + 10 };
+    const times = { invokedMs: 100 * i, completedMs: 100 * i + 10 };
     const more = { ...(line.includes("final") && { final: true }), ...(type !== "ok" && { error: "timeout" }), node, term };
     return { client: "c1", key: "k", type, f, value: JSON.parse(value), ...times, ...more } as ClientOperation;
   });
@@ -87,21 +87,21 @@ test("two primaries are distinguished from a failback by their terms", () => {
 
 test("a late response of the former primary does not count as a second primary", () => {
   const operations = history("ok add 1 a/1", "ok add 2 a/1", "ok add 3 b/2", "ok final read [1,2,3]");
-  const delayed = operations.map((operation) => (operation.value === 2 ? { ...operation, completed_ms: 250 } : operation));
+  const delayed = operations.map((operation) => (operation.value === 2 ? { ...operation, completedMs: 250 } : operation));
   assert.deepEqual(checkWorkload(delayed, { model: "set", singlePrimary: true }).anomalies, []);
 });
 
 test("downtime and the window of lost data", () => {
   const lines = ["ok add 1", "ok add 2", "ok add 3", "info add 4", "fail add 5", "ok add 6", "ok final read [1,6]"];
-  const { downtime_ms, lostWindow, writes } = checkWorkload(history(...lines), { model: "set" });
-  assert.equal(downtime_ms, 510 - 300);
-  assert.deepEqual(lostWindow, { from_ms: 110, to_ms: 210 });
+  const { downtimeMs, lostWindow, writes } = checkWorkload(history(...lines), { model: "set" });
+  assert.equal(downtimeMs, 510 - 300);
+  assert.deepEqual(lostWindow, { fromMs: 110, toMs: 210 });
   assert.deepEqual(writes, { ok: 4, fail: 1, info: 1 });
 });
 
 test("a write that fails is downtime, also if the client gives no reason", () => {
   const operations = history("ok add 1", "fail add 2", "fail add 3", "ok add 4").map(({ error, ...operation }) => operation);
-  assert.deepEqual(checkWorkload(operations, { model: "set" }).outage, { from_ms: 100, to_ms: 310 });
+  assert.deepEqual(checkWorkload(operations, { model: "set" }).outage, { fromMs: 100, toMs: 310 });
 });
 
 type Bug = "loses writes" | "applies writes twice" | "applies failed writes" | "reads from a stale replica";
@@ -127,11 +127,11 @@ function simulate(model: ModelName, random: Random, hasTimeouts: boolean, bug?: 
   const operations: ClientOperation[] = [];
   const delayed: Invocation[] = [];
   let replica = lists;
-  let now_ms = 0;
+  let nowMs = 0;
   const record = (invocation: Invocation, type: ClientOperation["type"], value = invocation.value) => {
-    now_ms += 10;
-    const spread_ms = invocation.final ? 1 : 30;
-    const times = { invoked_ms: now_ms - 1 - randomInt(random, spread_ms), completed_ms: now_ms + 1 + randomInt(random, spread_ms) };
+    nowMs += 10;
+    const spreadMs = invocation.final ? 1 : 30;
+    const times = { invokedMs: nowMs - 1 - randomInt(random, spreadMs), completedMs: nowMs + 1 + randomInt(random, spreadMs) };
     const operation = { ...invocation, client: "c", type, value, ...times };
     operations.push(operation);
     generator.observe(operation);
@@ -158,12 +158,12 @@ function simulate(model: ModelName, random: Random, hasTimeouts: boolean, bug?: 
       else record(invocation, "ok", result);
     }
   }
-  now_ms += 100;
+  nowMs += 100;
   for (const invocation of generator.finalOperations()) {
     do record(invocation, "ok", apply(lists, model, invocation) as Value);
     while (invocation.f === "dequeue" && operations.at(-1)?.value !== null);
   }
-  return operations.sort((a, b) => a.completed_ms - b.completed_ms);
+  return operations.sort((a, b) => a.completedMs - b.completedMs);
 }
 
 for (const model of MODELS) {

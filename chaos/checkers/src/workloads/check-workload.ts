@@ -27,7 +27,7 @@ export interface WorkloadVerdict extends CheckResult {
   /** The number of writes with each outcome. */
   readonly writes: Record<Outcome, number>;
   /** The longest time for which clients tried to write and no write was acknowledged (RTO). */
-  readonly downtime_ms: number;
+  readonly downtimeMs: number;
   /** When that was. Missing if there was no write. */
   readonly outage?: Period;
   /** From the acknowledgment of the first lost write to that of the last (RPO). Missing if none was lost, or it is unknown which. */
@@ -49,30 +49,30 @@ export function checkWorkload(history: History, guarantees: Guarantees, sinceMs 
   const unproven = [...(writes.ok === 0 ? ["no write was acknowledged"] : []), ...results.flatMap((result) => result.unproven)];
   const lostWindow = anomalies.find(({ kind }) => kind === "lost")?.period;
   const outage = longestOutage(history, sinceMs);
-  const downtime_ms = outage ? outage.to_ms - outage.from_ms : 0;
-  return { anomalies, unproven, writes, downtime_ms, ...(outage && { outage }), ...(lostWindow && { lostWindow }) };
+  const downtimeMs = outage ? outage.toMs - outage.fromMs : 0;
+  return { anomalies, unproven, writes, downtimeMs, ...(outage && { outage }), ...(lostWindow && { lostWindow }) };
 }
 
 /**
  * An outage begins with the first operation that is pending after an acknowledged write, and ends with the next one or with the history.
  * Reads count until one succeeds, because a client that waits for a read can't try to write.
  */
-function longestOutage(history: History, since_ms: number): Period | undefined {
+function longestOutage(history: History, sinceMs: number): Period | undefined {
   let longest: Period | undefined;
-  let acknowledged_ms = since_ms;
-  let waitingSince_ms = Infinity;
+  let acknowledgedMs = sinceMs;
+  let waitingSinceMs = Infinity;
   let hasWriteFailed = false;
 
   for (const operation of history.filter(({ final }) => !final)) {
-    waitingSince_ms = Math.min(waitingSince_ms, Math.max(acknowledged_ms, operation.invoked_ms));
-    if (operation.completed_ms - waitingSince_ms > (longest ? longest.to_ms - longest.from_ms : 0))
-      longest = { from_ms: waitingSince_ms, to_ms: operation.completed_ms };
+    waitingSinceMs = Math.min(waitingSinceMs, Math.max(acknowledgedMs, operation.invokedMs));
+    if (operation.completedMs - waitingSinceMs > (longest ? longest.toMs - longest.fromMs : 0))
+      longest = { fromMs: waitingSinceMs, toMs: operation.completedMs };
 
     // A compare-and-swap that fails without an error has only found another value.
     const isMismatch = operation.f === "cas" && operation.type === "fail" && operation.error === undefined;
     if (isWrite(operation) && !isMismatch) hasWriteFailed = !isOk(operation);
-    if (isWrite(operation) && isOk(operation)) acknowledged_ms = Math.max(since_ms, operation.completed_ms);
-    if ((isOk(operation) || isMismatch) && !hasWriteFailed) waitingSince_ms = Infinity;
+    if (isWrite(operation) && isOk(operation)) acknowledgedMs = Math.max(sinceMs, operation.completedMs);
+    if ((isOk(operation) || isMismatch) && !hasWriteFailed) waitingSinceMs = Infinity;
   }
   return longest;
 }

@@ -40,16 +40,16 @@ function fingerprint({ value }: ClientOperation): string {
 }
 
 /** Counts the acknowledged writes that a read doesn't reflect. */
-function countMissing({ value, invoked_ms }: ClientOperation, ofKey: History, model: ModelName): number {
+function countMissing({ value, invokedMs }: ClientOperation, ofKey: History, model: ModelName): number {
   const acknowledged = ofKey.filter((operation) => isWrite(operation) && isOk(operation));
   if (model === "counter") return Math.max(0, acknowledged.length - Number(value));
 
   if (model === "register") {
     const source = ofKey.find((write) => isWrite(write) && [write.value].flat().at(-1) === value);
-    return acknowledged.filter((write) => !source || write.invoked_ms > source.completed_ms).length;
+    return acknowledged.filter((write) => !source || write.invokedMs > source.completedMs).length;
   }
 
-  const delivered = ofKey.filter(({ f, completed_ms }) => f === "dequeue" && completed_ms <= invoked_ms);
+  const delivered = ofKey.filter(({ f, completedMs }) => f === "dequeue" && completedMs <= invokedMs);
   const accounted = new Set([...[value].flat(), ...delivered.map((dequeue) => dequeue.value)]);
   return acknowledged.filter((write) => !accounted.has(write.value)).length;
 }

@@ -21,10 +21,10 @@ import { countUnknown, lostOf } from "./wording.ts";
  */
 export function checkCounter(history: History): CheckResult {
   const increments = history.filter(({ f, type }) => f === "increment" && type !== "fail");
-  const acknowledged = increments.filter(isOk).sort((a, b) => a.completed_ms - b.completed_ms);
-  const possible = increments.sort((a, b) => a.invoked_ms - b.invoked_ms);
-  const lowest = (read: ClientOperation) => partitionPoint(acknowledged, ({ completed_ms }) => completed_ms < read.invoked_ms);
-  const highest = (read: ClientOperation) => partitionPoint(possible, ({ invoked_ms }) => invoked_ms <= read.completed_ms);
+  const acknowledged = increments.filter(isOk).sort((a, b) => a.completedMs - b.completedMs);
+  const possible = increments.sort((a, b) => a.invokedMs - b.invokedMs);
+  const lowest = (read: ClientOperation) => partitionPoint(acknowledged, ({ completedMs }) => completedMs < read.invokedMs);
+  const highest = (read: ClientOperation) => partitionPoint(possible, ({ invokedMs }) => invokedMs <= read.completedMs);
   const reads = withoutReplicaReads(history).filter((operation) => operation.f === "read" && isOk(operation));
   const tooLow = reads.filter((read) => countOf(read) < lowest(read));
   const tooHigh = reads.filter((read) => countOf(read) > highest(read));

@@ -27,9 +27,9 @@ export interface ClientOperation extends Invocation {
   readonly client: string;
   readonly type: Outcome;
   /** No later than the client sent its request. */
-  readonly invoked_ms: number;
+  readonly invokedMs: number;
   /** No earlier than the client got its response, or gave up. */
-  readonly completed_ms: number;
+  readonly completedMs: number;
   readonly error?: string;
   /** The replica whose own copy a final `read` was asked for. For a queue, it returns the waiting messages. */
   readonly replica?: string;
@@ -53,8 +53,8 @@ export interface Anomaly {
 }
 
 export interface Period {
-  readonly from_ms: number;
-  readonly to_ms: number;
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
 export interface CheckResult {
@@ -82,8 +82,8 @@ export const NO_FINAL_READ = "no final read succeeded, so it is unknown whether 
 
 /** From the first completion of these operations to the last. */
 export function periodOf(operations: History): Period {
-  const times = operations.map(({ completed_ms }) => completed_ms);
-  return { from_ms: times.reduce((a, b) => Math.min(a, b), Infinity), to_ms: times.reduce((a, b) => Math.max(a, b), -Infinity) };
+  const times = operations.map(({ completedMs }) => completedMs);
+  return { fromMs: times.reduce((a, b) => Math.min(a, b), Infinity), toMs: times.reduce((a, b) => Math.max(a, b), -Infinity) };
 }
 
 /** Returns an anomaly that spans these operations, or none if there are no operations. */

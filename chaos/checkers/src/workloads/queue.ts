@@ -16,7 +16,7 @@ export function checkQueue(history: History): CheckResult {
   const deliveries = groupBy(received, ({ value }) => value);
   const drained = dequeues.findLast((dequeue) => isOk(dequeue) && dequeue.final && dequeue.value === null);
 
-  const acknowledged = enqueues.filter((enqueue) => drained && isOk(enqueue) && enqueue.completed_ms <= drained.invoked_ms);
+  const acknowledged = enqueues.filter((enqueue) => drained && isOk(enqueue) && enqueue.completedMs <= drained.invokedMs);
   const missing = acknowledged.filter(({ value }) => !deliveries.has(value));
   const excused = dequeues.filter(({ type }) => type === "info").length;
   const lost = missing.length > excused ? missing : [];
@@ -54,7 +54,7 @@ function findBlindClients(dequeues: History, acknowledged: History): Anomaly[] {
   return [...groupBy(finals, ({ client }) => client)].flatMap(([client, own]): Anomaly[] => {
     const last = own.at(-1);
     if (last?.value !== null) return [];
-    const later = finals.filter(({ value, invoked_ms }) => messages.has(value) && invoked_ms >= last.completed_ms);
+    const later = finals.filter(({ value, invokedMs }) => messages.has(value) && invokedMs >= last.completedMs);
     const summary = `${client} did not converge (${countWas(later.length, "message")} delivered after it had found the queue empty)`;
     return later.length > 0 ? [{ kind: "diverged", summary, operations: [last] }] : [];
   });

@@ -18,14 +18,14 @@ import {
 } from "./history.ts";
 import { countUnknown } from "./wording.ts";
 
-const STEPS_MAX = 2_000_000;
+const MAX_STEPS = 2_000_000;
 
 const expectedBy = ({ value }: ClientOperation): Value => (Array.isArray(value) ? value[0] : null);
 const writtenBy = ({ value }: ClientOperation): Value => (Array.isArray(value) ? value[1] : value);
 const isOkRead = (operation: ClientOperation): boolean => operation.f === "read" && isOk(operation);
 
 /** Checks that each key is linearizable. Stale reads are looked for first, because they are cheap to find and easy to understand. */
-export function checkRegister(history: History, steps_max = STEPS_MAX): CheckResult {
+export function checkRegister(history: History, maxSteps = MAX_STEPS): CheckResult {
   const keys = [...groupBy(withoutReplicaReads(history), ({ key }) => key).values()];
   const isUnread = (operations: History) => operations.some(isWrite) && !operations.some(isFinalRead);
   const unproven = keys.length === 0 || keys.some(isUnread) ? [NO_FINAL_READ] : [];
@@ -33,7 +33,7 @@ export function checkRegister(history: History, steps_max = STEPS_MAX): CheckRes
   if (stale.length > 0) return { anomalies: stale, unproven };
   let isUndecided = false;
   for (const operations of keys) {
-    const result = search(registerModel, searchable(operations), steps_max);
+    const result = search(registerModel, searchable(operations), maxSteps);
     isUndecided ||= result.verdict === "undecided";
     if (result.verdict !== "violation") continue;
     const anomaly: Anomaly = {
@@ -48,7 +48,7 @@ export function checkRegister(history: History, steps_max = STEPS_MAX): CheckRes
   const suspects = keys.filter(mayBeRolledBack).length;
   if (suspects > 0)
     unproven.push(`${countUnknown(suspects, "write")} either took effect late, or acknowledged writes that followed were lost`);
-  return { anomalies: [], unproven: isUndecided ? [...unproven, `the linearizability check gave up after ${steps_max} steps`] : unproven };
+  return { anomalies: [], unproven: isUndecided ? [...unproven, `the linearizability check gave up after ${maxSteps} steps`] : unproven };
 }
 
 /** Whether a key ends with the value of a write that its client had given up on before another was acknowledged. */
@@ -56,7 +56,7 @@ function mayBeRolledBack(operations: History): boolean {
   const final = operations.findLast(isFinalRead);
   const writes = operations.filter(isWrite);
   const source = writes.find((write) => write.type === "info" && writtenBy(write) === final?.value);
-  return source !== undefined && writes.some((write) => isOk(write) && write.invoked_ms > source.completed_ms);
+  return source !== undefined && writes.some((write) => isOk(write) && write.invokedMs > source.completedMs);
 }
 
 /**
@@ -68,31 +68,28 @@ function mayBeRolledBack(operations: History): boolean {
 export function findStaleReads(history: History): Anomaly[] {
   const stale = [...groupBy(withoutReplicaReads(history), ({ key }) => key).values()].flatMap(staleReadsOfKey);
   if (stale.length === 0) return [];
-  const age_ms = stale.reduce((oldest, { read, missed }) => Math.max(oldest, read.invoked_ms - missed.completed_ms), 0);
-  const age = age_ms < 1000 ? `${Math.ceil(age_ms)} ms` : `${(age_ms / 1000).toFixed(1)} s`;
+  const ageMs = stale.reduce((oldest, { read, missed }) => Math.max(oldest, read.invokedMs - missed.completedMs), 0);
+  const age = ageMs < 1000 ? `${Math.ceil(ageMs)} ms` : `${(ageMs / 1000).toFixed(1)} s`;
   const summary = `${stale.length} of ${withoutReplicaReads(history).filter(isOkRead).length} reads returned data that was up to ${age} out of date`;
   const operations = [...new Set(stale.flatMap(({ read, missed }) => [missed, read]))];
   return [{ kind: "stale", summary, operations, period: periodOf(stale.map(({ read }) => read)) }];
 }
 
 function staleReadsOfKey(operations: History): { read: ClientOperation; missed: ClientOperation }[] {
-  const writes = operations.filter((operation) => isWrite(operation) && isOk(operation)).sort((a, b) => a.invoked_ms - b.invoked_ms);
+  const writes = operations.filter((operation) => isWrite(operation) && isOk(operation)).sort((a, b) => a.invokedMs - b.invokedMs);
   // For each position, the write that completed first among those from there on.
   const firstCompleted: ClientOperation[] = [];
   for (const write of [...writes].reverse()) {
     const later = firstCompleted.at(-1);
-    firstCompleted.push(later && later.completed_ms < write.completed_ms ? later : write);
+    firstCompleted.push(later && later.completedMs < write.completedMs ? later : write);
   }
   firstCompleted.reverse();
   // A write with an unknown outcome may take effect at any time, so its value is never stale.
-  const writtenBy_ms = new Map<Value, number>([
-    [null, -Infinity],
-    ...writes.map((write) => [writtenBy(write), write.completed_ms] as const),
-  ]);
+  const writtenByMs = new Map<Value, number>([[null, -Infinity], ...writes.map((write) => [writtenBy(write), write.completedMs] as const)]);
   return operations.filter(isOkRead).flatMap((read) => {
-    const written_ms = writtenBy_ms.get(read.value) ?? Infinity;
-    const missed = firstCompleted[partitionPoint(writes, ({ invoked_ms }) => invoked_ms <= written_ms)];
-    return missed && missed.completed_ms < read.invoked_ms ? [{ read, missed }] : [];
+    const writtenMs = writtenByMs.get(read.value) ?? Infinity;
+    const missed = firstCompleted[partitionPoint(writes, ({ invokedMs }) => invokedMs <= writtenMs)];
+    return missed && missed.completedMs < read.invokedMs ? [{ read, missed }] : [];
   });
 }
 
@@ -107,8 +104,8 @@ function searchable(operations: History): Operation<ClientOperation, true>[] {
     .filter((operation) => isOk(operation) || (isWrite(operation) && seen.has(writtenBy(operation))))
     .map((input) => ({
       client: input.client,
-      call: input.invoked_ms,
-      return: isOk(input) ? input.completed_ms : Infinity,
+      call: input.invokedMs,
+      return: isOk(input) ? input.completedMs : Infinity,
       input,
       output: isOk(input) || undefined,
     }));

@@ -30,7 +30,7 @@ export function checkSet(history: History): CheckResult {
   const copies = reads.map(({ value }) => groupBy<unknown, unknown>([value].flat(), (element) => element));
   const adds = history.filter(({ f }) => f === "add");
   // A read needn't see an add that was still in progress.
-  const acknowledged = adds.filter((add) => isOk(add) && ofClients.some((read) => add.completed_ms <= read.invoked_ms));
+  const acknowledged = adds.filter((add) => isOk(add) && ofClients.some((read) => add.completedMs <= read.invokedMs));
   const lost = acknowledged.filter(({ value }) => !elements.has(value));
   const duplicated = adds.filter(({ value }) => copies.some((copy) => (copy.get(value)?.length ?? 0) > 1));
   const resurrected = adds.filter(({ type, value }) => type === "fail" && elements.has(value));

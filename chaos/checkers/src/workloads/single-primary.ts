@@ -2,7 +2,7 @@ import { groupBy } from "@flotilla/base";
 import { type CheckResult, type ClientOperation, type History, isOk, isWrite, periodOf } from "./history.ts";
 
 /** Each term is compared with all writes. */
-const TERMS_MAX = 1000;
+const MAX_TERMS = 1000;
 
 /**
  * Checks that two primaries never acknowledge writes at the same time. Each acknowledged write names its `node` and that node's `term`.
@@ -16,12 +16,12 @@ const TERMS_MAX = 1000;
  */
 export function checkSinglePrimary(history: History): CheckResult {
   const acknowledged = history.filter((operation) => isWrite(operation) && isOk(operation));
-  const writes = acknowledged.filter(({ node }) => node !== undefined).sort((a, b) => a.invoked_ms - b.invoked_ms);
+  const writes = acknowledged.filter(({ node }) => node !== undefined).sort((a, b) => a.invokedMs - b.invokedMs);
   const unproven: string[] = [];
   if (writes.length < acknowledged.length)
     unproven.push("not every acknowledged write names its node, so there may have been two primaries");
   const terms = groupBy(writes, ({ node, term }) => JSON.stringify([node, term]));
-  if (terms.size > TERMS_MAX) return { anomalies: [], unproven: [`the writes name more than ${TERMS_MAX} different nodes and terms`] };
+  if (terms.size > MAX_TERMS) return { anomalies: [], unproven: [`the writes name more than ${MAX_TERMS} different nodes and terms`] };
   for (const own of terms.values()) {
     const overlap = findOverlap(own, writes);
     if (!overlap) continue;
@@ -42,11 +42,11 @@ export function checkSinglePrimary(history: History): CheckResult {
 /** @param own the writes of one node in one term. Like `all`, they are in the order of their invocations */
 function findOverlap(own: History, all: History): Record<"before" | "other" | "after", ClientOperation> | undefined {
   const members = new Set(own);
-  const { from_ms } = periodOf(own);
-  const lastInvoked_ms = own.at(-1)?.invoked_ms ?? from_ms;
-  const other = all.find((write) => !members.has(write) && write.invoked_ms > from_ms && write.completed_ms < lastInvoked_ms);
+  const { fromMs } = periodOf(own);
+  const lastInvokedMs = own.at(-1)?.invokedMs ?? fromMs;
+  const other = all.find((write) => !members.has(write) && write.invokedMs > fromMs && write.completedMs < lastInvokedMs);
   if (!other) return undefined;
-  const before = own.findLast(({ completed_ms }) => completed_ms < other.invoked_ms);
-  const after = own.find(({ invoked_ms }) => invoked_ms > other.completed_ms);
+  const before = own.findLast(({ completedMs }) => completedMs < other.invokedMs);
+  const after = own.find(({ invokedMs }) => invokedMs > other.completedMs);
   return before && after && { before, other, after };
 }

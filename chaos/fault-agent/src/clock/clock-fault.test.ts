@@ -10,7 +10,7 @@ import { eventually } from "@flotilla/testing";
 import { startClockFault } from "./clock-fault.ts";
 import { restoreClock, shiftClock } from "./process-clock.ts";
 
-const HOUR_S = 3600;
+const HOUR_SECONDS = 3600;
 const skip = process.platform === "linux" && process.arch === "x64" ? false : "clocks of single processes need Linux on x86-64";
 
 const LATE_MS = 300;
@@ -23,11 +23,11 @@ function start(t: TestContext, command: string, ...args: string[]) {
   /** Resolves to the skew of each reading in seconds. On a busy host a response may be late, which makes it meaningless. */
   const skews = async () => {
     for (;;) {
-      const sent_ms = Date.now();
+      const sentMs = Date.now();
       child.stdin!.write("\n");
       const [line] = (await once(lines, "line")) as [string];
-      const now_ms = Date.now();
-      if (now_ms - sent_ms < LATE_MS) return line.split(" ").map((time) => Number(time) - now_ms / 1000);
+      const nowMs = Date.now();
+      if (nowMs - sentMs < LATE_MS) return line.split(" ").map((time) => Number(time) - nowMs / 1000);
     }
   };
   return { child, skews, offBy: async () => Math.round((await skews())[0]!) || 0 };
@@ -39,14 +39,14 @@ const node = (t: TestContext) => start(t, process.execPath, "-e", CLOCK);
 const injectSkew = (pid: number, offsetMs: number, seed = 1) =>
   startClockFault(
     { clock: systemClock, random: seededRandom(seed), log: silentLogger },
-    { processes: [{ pid, startTicks: readStat(pid)?.start_ticks ?? "" }], offsetMs },
+    { processes: [{ pid, startTicks: readStat(pid)?.startTicks ?? "" }], offsetMs },
   );
 
 test("a running process sees a skewed clock until the fault is healed", { skip }, async (t) => {
   const { child, offBy, skews } = node(t);
   assert.equal(await offBy(), 0);
-  const fault = await injectSkew(child.pid!, -HOUR_S * 1000);
-  assert.equal(await offBy(), -HOUR_S);
+  const fault = await injectSkew(child.pid!, -HOUR_SECONDS * 1000);
+  assert.equal(await offBy(), -HOUR_SECONDS);
   assert.deepEqual(fault.effect(), { hits: 1, text: "processes whose clock is off by -3600 s: 1 (node)" });
   await assert.rejects(injectSkew(child.pid!, 1000, 2), /^Error: another fault has changed the clock of process \d+$/);
   await fault.stop();
@@ -62,8 +62,8 @@ test("all libc time functions are skewed, also in forked children", { skip }, as
   const times = `printf '%(%s)T ' -1; printf '%s ' "\${EPOCHREALTIME%%[.,]*}"; (printf '%(%s)T\\n' -1)`;
   const { child, skews } = start(t, "bash", "-c", `while read -r; do ${times}; done`);
   await skews();
-  const fault = await injectSkew(child.pid!, HOUR_S * 1000);
-  for (const skew of await skews()) assert.ok(Math.abs(skew - HOUR_S) < 2, `${skew}`);
+  const fault = await injectSkew(child.pid!, HOUR_SECONDS * 1000);
+  for (const skew of await skews()) assert.ok(Math.abs(skew - HOUR_SECONDS) < 2, `${skew}`);
   await fault.stop();
   for (const skew of await skews()) assert.ok(Math.abs(skew) < 2, `${skew}`);
 });
@@ -71,9 +71,9 @@ test("all libc time functions are skewed, also in forked children", { skip }, as
 test("a process that starts later is skewed, too", { skip }, async (t) => {
   const { child, offBy } = start(t, "bash", "-c", `read -r; "$0" -e '${CLOCK}'; :`, process.execPath);
   // While the kernel is still loading bash, the process has no vDSO.
-  const fault = await eventually("the fault", async () => injectSkew(child.pid!, HOUR_S * 1000));
+  const fault = await eventually("the fault", async () => injectSkew(child.pid!, HOUR_SECONDS * 1000));
   child.stdin!.write("\n");
-  await eventually("the wrong time", async () => (await offBy()) === HOUR_S);
+  await eventually("the wrong time", async () => (await offBy()) === HOUR_SECONDS);
   await fault.stop();
   assert.equal(await offBy(), 0);
 });
@@ -82,9 +82,9 @@ test("the skew expires if its lease is not renewed", { skip }, async (t) => {
   const { child, offBy } = node(t);
   const id = await eventually("the process", async () => readStat(child.pid!));
   await offBy();
-  const now_s = Math.floor(Date.now() / 1000);
-  shiftClock(id, { until_s: now_s + 10, offset_ms: HOUR_S * 1000, owner: 1n }, now_s);
-  assert.equal(await offBy(), HOUR_S);
+  const nowSeconds = Math.floor(Date.now() / 1000);
+  shiftClock(id, { untilSeconds: nowSeconds + 10, offsetMs: HOUR_SECONDS * 1000, owner: 1n }, nowSeconds);
+  assert.equal(await offBy(), HOUR_SECONDS);
   await eventually("the right time", async () => (await offBy()) === 0);
   restoreClock(id, 1n);
   assert.equal(await offBy(), 0);
@@ -95,9 +95,9 @@ test("a process that another fault has stopped stays stopped", { skip }, async (
   await offBy();
   child.kill("SIGSTOP");
   await eventually("the process stops", async () => readStat(child.pid!)?.state === "T");
-  const fault = await injectSkew(child.pid!, HOUR_S * 1000);
+  const fault = await injectSkew(child.pid!, HOUR_SECONDS * 1000);
   assert.equal(readStat(child.pid!)?.state, "T");
   child.kill("SIGCONT");
-  assert.equal(await offBy(), HOUR_S);
+  assert.equal(await offBy(), HOUR_SECONDS);
   await fault.stop();
 });

@@ -7,21 +7,21 @@ import { restoreClock, shiftClock } from "./process-clock.ts";
 /** How often to scan for new processes. */
 const SCAN_INTERVAL_MS = 250;
 /** If the agent is killed, the skew expires after this time. */
-const LEASE_S = 5;
+const LEASE_SECONDS = 5;
 
 /** Skews the wall clock of some processes and their descendants. Monotonic clocks, and therefore timers, are unaffected. */
 export async function startClockFault({ clock, random, log }: AgentDeps, { processes, offsetMs }: ClockTask): Promise<RunningFault> {
   if (process.arch !== "x64") throw new Error("per-process clock skew is only supported on x86-64 CPUs");
   const owner = Buffer.from(random.bytes(8)).readBigInt64LE();
-  const roots = processes.map(({ pid, startTicks }): ProcessId => ({ pid, start_ticks: startTicks }));
+  const roots = processes.map(({ pid, startTicks }): ProcessId => ({ pid, startTicks }));
   const shifted = new Map<string, { id: ProcessId; name: string }>();
   const problems = new Set<string>();
   const scan = () => {
-    const now_s = Math.floor(clock.now() / 1000);
+    const nowSeconds = Math.floor(clock.now() / 1000);
     for (const id of roots.flatMap(processTree)) {
       try {
-        shiftClock(id, { until_s: now_s + LEASE_S, offset_ms: offsetMs, owner }, now_s);
-        shifted.set(`${id.pid}/${id.start_ticks}`, { id, name: nameOf(id) });
+        shiftClock(id, { untilSeconds: nowSeconds + LEASE_SECONDS, offsetMs, owner }, nowSeconds);
+        shifted.set(`${id.pid}/${id.startTicks}`, { id, name: nameOf(id) });
       } catch (error) {
         if (isAlive(id)) problems.add((error as Error).message);
       }

@@ -31,13 +31,14 @@ interface PatchSite {
  * Skews the clock of a process, or updates its skew.
  * @throws Error if the process can't be patched, or another fault has skewed its clock
  */
-export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
+export function shiftClock(id: ProcessId, shift: Shift, nowSeconds: number): void {
   withPatchSite(id, (site) => {
     const { memory, patchAddress, functions } = site;
     const current = read(memory, patchAddress, PATCH_BYTES);
     if (isShifted(site)) {
       const other = readShift(current);
-      if (other.owner !== shift.owner && other.until_s > now_s) throw new Error(`another fault has changed the clock of process ${id.pid}`);
+      if (other.owner !== shift.owner && other.untilSeconds > nowSeconds)
+        throw new Error(`another fault has changed the clock of process ${id.pid}`);
       writeSync(memory, dataOf(shift), 0, null, patchAddress);
       return;
     }

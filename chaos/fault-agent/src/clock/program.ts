@@ -1,8 +1,8 @@
 /** The offset that the patch adds to the time, and its expiry. */
 export interface Shift {
   /** Unix time in seconds at which the skew expires, even if it is never reverted. */
-  until_s: number;
-  offset_ms: number;
+  untilSeconds: number;
+  offsetMs: number;
   /** Identifies the fault that owns the patch. */
   owner: bigint;
 }
@@ -84,18 +84,18 @@ const code = Buffer.from([...LISTING.matchAll(/^ +[0-9a-f]{2} +([0-9a-f]+) /gm)]
 export const PATCH_BYTES = DATA_BYTES + code.length;
 
 /** Encodes the data section at the start of the patch. */
-export function dataOf({ until_s, offset_ms, owner }: Shift): Buffer {
-  const seconds = Math.floor(offset_ms / 1000);
-  const rest_ms = offset_ms - seconds * 1000;
-  return Buffer.from(BigInt64Array.of(BigInt(until_s), BigInt(seconds), BigInt(rest_ms * 1e6), BigInt(rest_ms * 1e3), owner).buffer);
+export function dataOf({ untilSeconds, offsetMs, owner }: Shift): Buffer {
+  const seconds = Math.floor(offsetMs / 1000);
+  const restMs = offsetMs - seconds * 1000;
+  return Buffer.from(BigInt64Array.of(BigInt(untilSeconds), BigInt(seconds), BigInt(restMs * 1e6), BigInt(restMs * 1e3), owner).buffer);
 }
 
 /** Whether these bytes are unused, or hold a patch that was reverted. */
 export const isFree = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0) || bytes.subarray(DATA_BYTES).equals(code);
 
 /** Decodes the data section of a patch. */
-export function readShift(patch: Buffer): Pick<Shift, "until_s" | "owner"> {
-  return { until_s: Number(patch.readBigInt64LE(0)), owner: patch.readBigInt64LE(4 * 8) };
+export function readShift(patch: Buffer): Pick<Shift, "untilSeconds" | "owner"> {
+  return { untilSeconds: Number(patch.readBigInt64LE(0)), owner: patch.readBigInt64LE(4 * 8) };
 }
 
 /** @param savedBytes the first bytes of the functions, in the order of `REPLACED` */

@@ -3,7 +3,7 @@ import { type ProcessId, parseStat, readStat, signal } from "@flotilla/process/p
 
 const ATTEMPTS = 20;
 /** A thread stops in far less than a millisecond, and each poll takes tens of microseconds. */
-const POLLS_MAX = 1_000;
+const MAX_POLLS = 1_000;
 /** Stopped, traced, dead, or in uninterruptible sleep, from which a thread only returns to user space after SIGCONT. */
 const STOPPED_STATES = new Set(["T", "t", "Z", "X", "D"]);
 
@@ -31,7 +31,7 @@ export function whileStopped(id: ProcessId, isSafe: (address: number) => boolean
 const threadsOf = (pid: number): string[] => readdirSync(`/proc/${pid}/task`);
 
 function waitUntilStopped(pid: number): boolean {
-  for (let poll = 0; poll < POLLS_MAX; poll++) {
+  for (let poll = 0; poll < MAX_POLLS; poll++) {
     const states = threadsOf(pid).map((thread) => parseStat(readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8"))?.state ?? "");
     if (states.every((state) => STOPPED_STATES.has(state))) return true;
   }

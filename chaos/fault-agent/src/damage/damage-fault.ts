@@ -10,10 +10,10 @@ import type { RunningFault } from "../agent.ts";
 import { glob } from "../glob.ts";
 
 /** These bound the time for which the agent's other faults have to wait. */
-const ENTRIES_MAX = 100_000;
-const FILES_MAX = 1000;
+const MAX_ENTRIES = 100_000;
+const MAX_FILES = 1000;
 /** How many files the effect names. */
-const NAMED_MAX = 3;
+const MAX_NAMED = 3;
 /** The pod has deleted or replaced the path since it was listed, or it is another mount. */
 const SKIPPED = ["ENOENT", "ENOTDIR", "ELOOP", "EXDEV"];
 
@@ -29,14 +29,14 @@ export async function startDamageFault(_: unknown, { directory, volumePath, dama
     const found = listFiles(root).filter((path) => matches(inContainer(path)) && isNotEmpty(path));
     if (found.length === 0) throw new Error(`no file with any data matches ${damage.path}`);
     const count = Math.ceil((found.length * damage.percent) / 100);
-    if (count > FILES_MAX) throw new Error(`${count} files would be changed, but the limit is ${FILES_MAX}; narrow path, or lower percent`);
+    if (count > MAX_FILES) throw new Error(`${count} files would be changed, but the limit is ${MAX_FILES}; narrow path, or lower percent`);
     const chosen = Array.from({ length: count }).flatMap(() => found.splice(randomInt(random, found.length), 1));
     const changed = chosen.sort().flatMap((path) => {
       const what = withFile(root, path, (file, size) => change(file, size, damage, random));
       return what ? [`${inContainer(path)} ${what}`] : [];
     });
-    const others = changed.length > NAMED_MAX ? ` and ${changed.length - NAMED_MAX} more` : "";
-    const text = `${damage.truncate ? "truncated" : "corrupted"} ${changed.slice(0, NAMED_MAX).join(", ") || "no file"}${others}`;
+    const others = changed.length > MAX_NAMED ? ` and ${changed.length - MAX_NAMED} more` : "";
+    const text = `${damage.truncate ? "truncated" : "corrupted"} ${changed.slice(0, MAX_NAMED).join(", ") || "no file"}${others}`;
     return { effect: () => ({ hits: changed.length, text }), stop: async () => {} };
   } finally {
     fs.closeSync(root);
@@ -53,7 +53,7 @@ function listFiles(root: number): ByteString[] {
       if (entry.isDirectory()) directories.push(posix.join(directory, entry.name));
       if (entry.isFile()) files.push(posix.join(directory, entry.name));
     }
-    if (files.length + directories.length > ENTRIES_MAX) throw new Error(`the volume has more than ${ENTRIES_MAX} files`);
+    if (files.length + directories.length > MAX_ENTRIES) throw new Error(`the volume has more than ${MAX_ENTRIES} files`);
   }
   return files.sort();
 }

@@ -5,7 +5,7 @@ import { wildcard } from "../wildcard.ts";
 
 const SERVFAIL = 2;
 const RECURSION_AVAILABLE = 0x80;
-const TTL_S = 5;
+const TTL_SECONDS = 5;
 
 /** Returns a function that builds the faulty response to a query, or returns undefined if the query should reach the real server. */
 export function faultyResponder({ patterns, random: isRandom }: DnsFault, random: Random): (message: Buffer) => Buffer | undefined {
@@ -17,7 +17,7 @@ export function faultyResponder({ patterns, random: isRandom }: DnsFault, random
     const { id, questions } = query;
     if (!isRandom) return encode({ type: "response", id, flags: RECURSION_AVAILABLE | SERVFAIL, questions });
     const { name, type } = question;
-    const answers: Answer[] = type === "A" || type === "AAAA" ? [{ name, type, ttl: TTL_S, data: address(type, random) }] : [];
+    const answers: Answer[] = type === "A" || type === "AAAA" ? [{ name, type, ttl: TTL_SECONDS, data: address(type, random) }] : [];
     return encode({ type: "response", id, flags: RECURSION_AVAILABLE, questions, answers });
   };
 }

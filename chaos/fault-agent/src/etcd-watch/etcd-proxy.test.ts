@@ -9,7 +9,7 @@ import { bind, Channel, Code, hotPathDial, RpcError, startServer } from "@flotil
 import { KVService, RangeRequest, RangeResponse, WatchRequest, WatchResponse, WatchService } from "@flotilla/rpc/etcd";
 import { EtcdProxy } from "./etcd-proxy.ts";
 
-const env = { now_ms: systemClock.now(), random: seededRandom(1) };
+const env = { nowMs: systemClock.now(), random: seededRandom(1) };
 const ca = createCa("etcd-ca", env);
 const identity = (commonName: string) => {
   const usages = ["server", "client"] as const;

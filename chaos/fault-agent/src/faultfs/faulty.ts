@@ -164,7 +164,7 @@ class Injector {
       if (rule.action.$case === "attributes" && this.hit(rule)) attributes = overridden(attributes, rule.action.value);
     }
     const mayCache = ![...this.deps.rules].some((rule) => CACHED_METHODS.some((cached) => rule.hasMethod(cached)));
-    return { ...result, attributes, cache_ms: mayCache ? result.cache_ms : 0 };
+    return { ...result, attributes, cacheMs: mayCache ? result.cacheMs : 0 };
   }
 
   private changeData(method: Method, target: Target, data: Buffer): Buffer {

@@ -45,7 +45,7 @@ await runMain(
     void served.then(() => process.exit(0));
     process.stdout.write("\n");
     return {
-      shutdownTimeout_ms: SHUTDOWN_TIMEOUT_MS,
+      shutdownTimeoutMs: SHUTDOWN_TIMEOUT_MS,
       // The node shuts down. Its containers got the same signal, and may still have to save their data.
       async stop() {
         for (const rule of rules) rule.heal();

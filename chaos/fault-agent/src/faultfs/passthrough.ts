@@ -56,7 +56,7 @@ export function passthrough(inodes: Inodes): FileSystem {
   const entry = ({ inode, name }: Named, attributes: fs.BigIntStats, isNew: boolean): Entry => ({
     inode: inodes.reference(inode, name, attributes, isNew),
     attributes,
-    cache_ms: CACHE_MS,
+    cacheMs: CACHE_MS,
   });
   const make = (request: Named & { caller: Caller }, create: (directory: number, name: Buffer) => void) =>
     inodes.withPath(request.inode, (directory) => {
@@ -74,8 +74,8 @@ export function passthrough(inodes: Inodes): FileSystem {
   return {
     lookup: (request) => inodes.withPath(request.inode, (directory) => entry(request, statAt(directory, request.name), false)),
     forget: ({ inode, references }) => void inodes.forget(inode, references),
-    getattr: ({ inode }) => ({ attributes: inodes.withFile(inode, stat), cache_ms: CACHE_MS }),
-    setattr: ({ inode, changes }) => ({ attributes: inodes.withFile(inode, (fd) => change(fd, changes)), cache_ms: CACHE_MS }),
+    getattr: ({ inode }) => ({ attributes: inodes.withFile(inode, stat), cacheMs: CACHE_MS }),
+    setattr: ({ inode, changes }) => ({ attributes: inodes.withFile(inode, (fd) => change(fd, changes)), cacheMs: CACHE_MS }),
     readlink: ({ inode }) => inodes.withFile(inode, (fd) => filled(PATH_MAX, (buffer) => libc.readlinkat(fd, "", buffer, PATH_MAX))),
     mknod: (request) => make(request, (directory, name) => libc.mknodat(directory, name, request.mode, request.device)),
     mkdir: (request) => make(request, (directory, name) => libc.mkdirat(directory, name, request.mode)),

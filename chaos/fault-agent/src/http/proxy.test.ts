@@ -106,9 +106,9 @@ test("several faults on one port all apply, and are healed independently", async
 test("requests are aborted or delayed", async () => {
   await startProxy({ abort: true }, async (url) => assert.rejects(send(url)));
   await startProxy({ delayMs: 100 }, async (url) => {
-    const start_ms = systemClock.monotonic();
+    const startMs = systemClock.monotonic();
     await send(url);
-    assert.ok(systemClock.monotonic() - start_ms >= 95);
+    assert.ok(systemClock.monotonic() - startMs >= 95);
   });
 });
 
@@ -130,7 +130,7 @@ test("connections that don't use HTTP/1 are tunneled", async () => {
 });
 
 test("the proxy terminates TLS and re-encrypts, if the pod's certificate is valid", async (t) => {
-  const env = { now_ms: systemClock.now(), random: seededRandom(1) };
+  const env = { nowMs: systemClock.now(), random: seededRandom(1) };
   const frontend = createCa("front", env);
   const inner = createCa("inner", env);
   const server = { subject: { commonName: "web" }, altNames: ["web.example"], usages: ["server"] as const };

@@ -15,7 +15,7 @@ const HTTP_2 = /^PRI /;
 const LENGTH = /^(content-length|transfer-encoding)$/i;
 
 /** A body must be held in memory to be patched. A longer one closes the connection. */
-const BODY_BYTES_MAX = 32 * 1024 * 1024;
+const MAX_BODY_BYTES = 32 * 1024 * 1024;
 
 /** One of the faults of a proxy. */
 export interface AppliedFault {
@@ -194,7 +194,7 @@ async function readBody(message: AsyncIterable<Buffer>, discard: boolean): Promi
   for await (const chunk of message) {
     if (discard) continue;
     bytes += chunk.length;
-    if (bytes > BODY_BYTES_MAX) throw new Error(`a body of more than ${BODY_BYTES_MAX} bytes can't be patched`);
+    if (bytes > MAX_BODY_BYTES) throw new Error(`a body of more than ${MAX_BODY_BYTES} bytes can't be patched`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

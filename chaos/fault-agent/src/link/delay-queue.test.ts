@@ -5,10 +5,10 @@ import { DelayQueue } from "./delay-queue.ts";
 
 test("packets are sent in order of their due time, and flushed when the fault is healed", () => {
   const clock = new FakeClock();
-  const start_ms = clock.monotonic();
+  const startMs = clock.monotonic();
   const sent: string[] = [];
-  const queue = new DelayQueue(clock, (frame) => sent.push(`${clock.monotonic() - start_ms} ${frame}`));
-  const add = (text: string, at_ms: number) => queue.add({ at_ms: start_ms + at_ms, frame: Buffer.from(text) });
+  const queue = new DelayQueue(clock, (frame) => sent.push(`${clock.monotonic() - startMs} ${frame}`));
+  const add = (text: string, atMs: number) => queue.add({ atMs: startMs + atMs, frame: Buffer.from(text) });
   add("at once", 0);
   add("c", 30);
   add("a", 10);

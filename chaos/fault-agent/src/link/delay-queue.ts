@@ -2,7 +2,7 @@ import type { Clock, Timer } from "@flotilla/base";
 import type { DelayedFrame } from "./emulated-link.ts";
 
 /** A full queue drops packets. This is one second of traffic at 100 Mbit/s. */
-const PACKETS_MAX = 10_000;
+const MAX_PACKETS = 10_000;
 
 /** Holds packets until they are due. As with netem, none is sent early. */
 export class DelayQueue {
@@ -10,7 +10,7 @@ export class DelayQueue {
   private readonly write: (frame: Buffer) => void;
   /** Sorted by due time. */
   private readonly queue: DelayedFrame[] = [];
-  private timer: { timer: Timer; at_ms: number } | undefined;
+  private timer: { timer: Timer; atMs: number } | undefined;
   private isOpen = false;
 
   constructor(clock: Clock, write: (frame: Buffer) => void) {
@@ -20,14 +20,14 @@ export class DelayQueue {
 
   /** @returns false if the queue is full and the packet was dropped */
   add(delayed: DelayedFrame): boolean {
-    const { at_ms, frame } = delayed;
-    if (this.isOpen || (this.queue.length === 0 && at_ms <= this.clock.monotonic())) {
+    const { atMs, frame } = delayed;
+    if (this.isOpen || (this.queue.length === 0 && atMs <= this.clock.monotonic())) {
       this.write(frame);
       return true;
     }
-    if (this.queue.length >= PACKETS_MAX) return false;
+    if (this.queue.length >= MAX_PACKETS) return false;
     // Most packets are due after all others, so search from the end.
-    const index = this.queue.findLastIndex((queued) => queued.at_ms <= at_ms) + 1;
+    const index = this.queue.findLastIndex((queued) => queued.atMs <= atMs) + 1;
     this.queue.splice(index, 0, delayed);
     this.schedule();
     return true;
@@ -42,16 +42,16 @@ export class DelayQueue {
 
   private schedule(): void {
     const next = this.queue[0];
-    if (!next || (this.timer && this.timer.at_ms <= next.at_ms)) return;
+    if (!next || (this.timer && this.timer.atMs <= next.atMs)) return;
     this.timer?.timer.cancel();
-    const wait_ms = Math.max(0, Math.ceil(next.at_ms - this.clock.monotonic()));
-    this.timer = { at_ms: next.at_ms, timer: this.clock.setTimeout(() => this.sendDue(), wait_ms) };
+    const waitMs = Math.max(0, Math.ceil(next.atMs - this.clock.monotonic()));
+    this.timer = { atMs: next.atMs, timer: this.clock.setTimeout(() => this.sendDue(), waitMs) };
   }
 
   private sendDue(): void {
     this.timer = undefined;
-    const until_ms = this.clock.monotonic();
-    const due = this.queue.findIndex(({ at_ms }) => at_ms > until_ms);
+    const untilMs = this.clock.monotonic();
+    const due = this.queue.findIndex(({ atMs }) => atMs > untilMs);
     for (const { frame } of this.queue.splice(0, due < 0 ? this.queue.length : due)) this.write(frame);
     this.schedule();
   }

@@ -29,16 +29,16 @@ function send(count: number, fault: Partial<NetworkFault>, packets: Partial<Pack
     const frame = Buffer.alloc(1000);
     frame.writeUInt32BE(n);
     const copies = link.send(n, frame, (what) => counts.set(what, (counts.get(what) ?? 0) + 1));
-    return copies.map((copy) => ({ n, at_ms: copy.at_ms, isCorrupted: !copy.frame.equals(frame) }));
+    return copies.map((copy) => ({ n, atMs: copy.atMs, isCorrupted: !copy.frame.equals(frame) }));
   });
   return { arrived, counts: Object.fromEntries(counts) };
 }
 
 test("every packet is delayed, and jitter preserves the order", () => {
   const { arrived, counts } = send(1000, { delayMs: 50, jitterMs: 20 });
-  const delays = arrived.map(({ n, at_ms }) => at_ms - n);
+  const delays = arrived.map(({ n, atMs }) => atMs - n);
   assert.ok(Math.min(...delays) >= 30 && Math.max(...delays) <= 70);
-  assert.ok(arrived.every(({ at_ms }, i) => i === 0 || at_ms >= arrived[i - 1]!.at_ms));
+  assert.ok(arrived.every(({ atMs }, i) => i === 0 || atMs >= arrived[i - 1]!.atMs));
   assert.deepEqual(counts, { delayed: 1000 });
 });
 
@@ -55,7 +55,7 @@ test("packets that aren't delayed overtake the others, and at most every third w
   const { arrived, counts } = send(300, { delayMs: 10 }, { reorderPermille: 1000, reorderGap: 3 });
   assert.deepEqual(counts, { delayed: 200, reordered: 100 });
   assert.deepEqual(
-    arrived.slice(0, 4).map(({ at_ms }) => at_ms),
+    arrived.slice(0, 4).map(({ atMs }) => atMs),
     [10, 11, 2, 13],
   );
 });
@@ -63,7 +63,7 @@ test("packets that aren't delayed overtake the others, and at most every third w
 test("a rate limit queues packets, and drops them when the queue is full", () => {
   const fast = send(100, { rateBytes: 500_000 }, { burstBytes: 2000, queueBytes: 100_000 });
   assert.equal(fast.arrived.length, 100);
-  assert.ok(Math.abs(fast.arrived.at(-1)!.at_ms - 196) < 1, "100 packets of 1000 bytes need 200 ms, less the burst of 2000 bytes");
+  assert.ok(Math.abs(fast.arrived.at(-1)!.atMs - 196) < 1, "100 packets of 1000 bytes need 200 ms, less the burst of 2000 bytes");
   const small = send(100, { rateBytes: 500_000 }, { burstBytes: 2000, queueBytes: 5000 });
   assert.ok(small.counts["lost"]! > 30);
 });

@@ -9,7 +9,7 @@ const QUEUE_MS = 250;
 const HEADER_BYTES = 14;
 
 export interface DelayedFrame {
-  at_ms: number;
+  atMs: number;
   frame: Buffer;
 }
 
@@ -42,7 +42,7 @@ export class EmulatedLink {
   private readonly shaper: Shaper | undefined;
   private readonly correlated: Record<"loss" | "duplicate" | "corrupt" | "delay" | "reorder", CorrelatedRandom>;
   /** The arrival time of the last packet that wasn't reordered. Later packets arrive after it. */
-  private last_ms = Number.NEGATIVE_INFINITY;
+  private lastMs = Number.NEGATIVE_INFINITY;
   /** Packets since the last reordered one. */
   private sinceReorder = 0;
 
@@ -64,7 +64,7 @@ export class EmulatedLink {
   }
 
   /** Returns the copies of a frame that arrive. @param onImpairment is called for each impairment */
-  send(now_ms: number, frame: Buffer, onImpairment: (impairment: Impairment) => void): DelayedFrame[] {
+  send(nowMs: number, frame: Buffer, onImpairment: (impairment: Impairment) => void): DelayedFrame[] {
     const { correlated, packets } = this;
     if (correlated.loss.occurs(this.fault.lossPermille)) {
       onImpairment("lost");
@@ -78,29 +78,29 @@ export class EmulatedLink {
     return copies.flatMap((copy) => {
       const corrupted = correlated.corrupt.occurs(packets.corruptPermille);
       if (corrupted) onImpairment("corrupted");
-      const departure_ms = this.shaper ? this.shaper.pass(now_ms, copy.length) : now_ms;
-      if (departure_ms === undefined) {
+      const departureMs = this.shaper ? this.shaper.pass(nowMs, copy.length) : nowMs;
+      if (departureMs === undefined) {
         onImpairment("lost");
         return [];
       }
-      const at_ms = this.arrival(departure_ms, onImpairment);
-      if (at_ms > now_ms) onImpairment("delayed");
-      return [{ at_ms, frame: corrupted ? this.corrupt(copy) : copy }];
+      const atMs = this.arrival(departureMs, onImpairment);
+      if (atMs > nowMs) onImpairment("delayed");
+      return [{ atMs, frame: corrupted ? this.corrupt(copy) : copy }];
     });
   }
 
-  private arrival(departure_ms: number, onImpairment: (impairment: Impairment) => void): number {
+  private arrival(departureMs: number, onImpairment: (impairment: Impairment) => void): number {
     const { reorderPermille, reorderGap } = this.packets;
     this.sinceReorder += 1;
     if (reorderPermille > 0 && this.sinceReorder >= reorderGap && this.correlated.reorder.occurs(reorderPermille)) {
       this.sinceReorder = 0;
       onImpairment("reordered");
-      return departure_ms;
+      return departureMs;
     }
     const { delayMs, jitterMs } = this.fault;
-    const latency_ms = jitterMs > 0 ? delayMs + (this.correlated.delay.next() * 2 - 1) * jitterMs : delayMs;
-    this.last_ms = Math.max(this.last_ms, departure_ms + Math.max(0, latency_ms));
-    return this.last_ms;
+    const latencyMs = jitterMs > 0 ? delayMs + (this.correlated.delay.next() * 2 - 1) * jitterMs : delayMs;
+    this.lastMs = Math.max(this.lastMs, departureMs + Math.max(0, latencyMs));
+    return this.lastMs;
   }
 
   /** Flips one bit, which the receiver detects by the checksum. */

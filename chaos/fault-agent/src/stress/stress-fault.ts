@@ -5,7 +5,7 @@ import { spawnCpuStressor, spawnMemoryStressor } from "./stressors.ts";
 import { Worker } from "./worker.ts";
 
 /** The kernel counts CPU time in units of USER_HZ, which is 100 on all platforms that Node runs on. */
-const TICKS_PER_S = 100;
+const TICKS_PER_SECOND = 100;
 const PAGE_BYTES = 4096;
 
 /** Consumes CPU and memory in containers. Their limits apply, so workers may be OOM-killed. */
@@ -36,14 +36,14 @@ function memoryOf({ memoryBytes, memoryPercent }: StressFault, { memoryBytes: li
 function effectOf(workers: readonly Worker[]) {
   const usages = workers.map((worker) => worker.usage());
   const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
-  const cpu_s = sum(usages.map(({ cpu_ticks }) => cpu_ticks)) / TICKS_PER_S;
-  const memory_mb = Math.round((sum(usages.map(({ memory_pages }) => memory_pages)) * PAGE_BYTES) / 1e6);
+  const cpuSeconds = sum(usages.map(({ cpuTicks }) => cpuTicks)) / TICKS_PER_SECOND;
+  const memoryMb = Math.round((sum(usages.map(({ memoryPages }) => memoryPages)) * PAGE_BYTES) / 1e6);
   const kills = sum(workers.map((worker) => worker.kills));
   const parts = [
-    `used ${cpu_s.toFixed(1)} s of CPU time`,
-    ...(memory_mb > 0 ? [`holds ${memory_mb} MB of memory`] : []),
+    `used ${cpuSeconds.toFixed(1)} s of CPU time`,
+    ...(memoryMb > 0 ? [`holds ${memoryMb} MB of memory`] : []),
     ...(kills > 0 ? [`OOM-killed ${kills} times`] : []),
   ];
-  const busy = usages.filter(({ cpu_ticks, memory_pages }) => cpu_ticks > 0 || memory_pages > 0).length;
+  const busy = usages.filter(({ cpuTicks, memoryPages }) => cpuTicks > 0 || memoryPages > 0).length;
   return { hits: busy + kills, text: parts.join(", ") };
 }

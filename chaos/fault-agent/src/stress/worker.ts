@@ -19,8 +19,8 @@ export class Worker {
   private readonly period: Timer | undefined;
   private isStopped = false;
   /** The CPU time of previous processes, and the last reading for the current one. */
-  private previous_ticks = 0;
-  private current_ticks = 0;
+  private previousTicks = 0;
+  private currentTicks = 0;
 
   /** @param load the fraction of time for which the process runs, from 0 to 1 */
   constructor(clock: Clock, start: () => ChildProcess, load: number) {
@@ -31,10 +31,10 @@ export class Worker {
     if (load < 1) this.period = clock.setInterval(() => this.runDutyCycle(), PERIOD_MS);
   }
 
-  usage(): { cpu_ticks: number; memory_pages: number } {
+  usage(): { cpuTicks: number; memoryPages: number } {
     const stat = readStat(this.process.pid ?? 0);
-    this.current_ticks = Math.max(this.current_ticks, stat?.cpu_ticks ?? 0);
-    return { cpu_ticks: this.previous_ticks + this.current_ticks, memory_pages: stat?.rss_pages ?? 0 };
+    this.currentTicks = Math.max(this.currentTicks, stat?.cpuTicks ?? 0);
+    return { cpuTicks: this.previousTicks + this.currentTicks, memoryPages: stat?.rssPages ?? 0 };
   }
 
   stop(): void {
@@ -49,8 +49,8 @@ export class Worker {
     child.once("exit", (_code, signal) => {
       if (this.isStopped) return;
       if (signal === "SIGKILL") this.kills += 1; // otherwise it failed to start, which is no effect
-      this.previous_ticks += this.current_ticks;
-      this.current_ticks = 0;
+      this.previousTicks += this.currentTicks;
+      this.currentTicks = 0;
       this.restartTimer = this.clock.setTimeout(() => {
         this.process = this.spawn();
       }, RESTART_DELAY_MS);

@@ -19,9 +19,9 @@ export interface DatabaseAnswers {
 
 const ROLE = "primary";
 /** How long a fault lasts beyond the system's failover timeout, for the election and for clients to reach the new primary. */
-const FAILOVER_MARGIN_S = 15;
+const FAILOVER_MARGIN_SECONDS = 15;
 /** The margin for a fault that ends with the failover. A Sentinel on a busy host may pause for 30 seconds (TILT). */
-const FAILOVER_LIMIT_MARGIN_S = 90;
+const FAILOVER_LIMIT_MARGIN_SECONDS = 90;
 
 /** The faults that apply, beginning with the one that is most likely to lose data. */
 export const databaseActions = ({ replicas }: Recognized): string[] =>
@@ -30,10 +30,11 @@ export const databaseActions = ({ replicas }: Recognized): string[] =>
     : ["power-off", "kill", "pause", "cut-off", "slow-network"];
 
 /** A partition that ends before the failover tests nothing. */
-const awaitsFailover = ({ failover_s }: Recognized, action: string): boolean => action === "partition" && failover_s !== undefined;
+const awaitsFailover = ({ failoverSeconds }: Recognized, action: string): boolean =>
+  action === "partition" && failoverSeconds !== undefined;
 
 export const proposedDuration = (recognized: Recognized, action: string): string =>
-  `${(recognized.failover_s ?? 0) + (awaitsFailover(recognized, action) ? FAILOVER_LIMIT_MARGIN_S : FAILOVER_MARGIN_S)}s`;
+  `${(recognized.failoverSeconds ?? 0) + (awaitsFailover(recognized, action) ? FAILOVER_LIMIT_MARGIN_SECONDS : FAILOVER_MARGIN_SECONDS)}s`;
 
 /** The limit for recovery counts from the start of the fault. */
 export const proposedRecovery = (duration: string): string => `${2 + Math.ceil(durationToMs(duration || "0s") / 60_000)}m`;
@@ -51,13 +52,13 @@ export function describeFault({ recognized, action, duration }: DatabaseAnswers)
 export function composeDatabase(answers: DatabaseAnswers): string {
   const { name, app, recognized, gap, recovery } = answers;
   const { namespace } = app;
-  const { workload, primary, labels, env, failover_s } = recognized;
+  const { workload, primary, labels, env, failoverSeconds } = recognized;
   const pods = { namespace, labelSelector: formatLabelSelector({ matchLabels: labels }) };
   // While a pod is being replaced, all that exist may be ready.
   const workloads = app.workloads.map((each) => ({ name: each.name, ready: { ...each, namespace } }));
   const explore = {
     ...(!primary && { targets: [pods] }),
-    ...(failover_s !== undefined && { maxDuration: `${2 * failover_s + FAILOVER_MARGIN_S}s` }),
+    ...(failoverSeconds !== undefined && { maxDuration: `${2 * failoverSeconds + FAILOVER_MARGIN_SECONDS}s` }),
   };
   return writeExperiment(name, {
     description: `In ${namespace}/${app.name}, ${describeFault(answers)}.`,

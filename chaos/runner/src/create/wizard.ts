@@ -12,7 +12,7 @@ export type Prompt = ((question: string) => Promise<string>) | undefined;
 const DURATION = /^(\d+(\.\d+)?(ms|s|m|h))+$/;
 const NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 /** Leaves room for the action in an experiment's name. */
-const NAME_STEM_MAX = 50;
+const MAX_NAME_STEM = 50;
 
 /** The flags of `flotilla chaos new`, by the field that they set. */
 const FLAGS = {
@@ -84,7 +84,7 @@ async function createForDatabase(app: App, recognized: Recognized, provided: Fla
   return { name: end.name, text: composeDatabase(answers), note: isAsked ? plan : findings + plan };
 }
 
-const defaultNameOf = ({ name }: App, action: string): string => `${name.replaceAll(".", "-").slice(0, NAME_STEM_MAX)}-${action}`;
+const defaultNameOf = ({ name }: App, action: string): string => `${name.replaceAll(".", "-").slice(0, MAX_NAME_STEM)}-${action}`;
 
 async function chooseApp(provided: FlagValues, prompt: Prompt, findApps: Parameters<typeof create>[2]): Promise<App> {
   const namespace = await text("Which namespace is it in?", FLAGS.namespace, provided.namespace, "default", NAME, prompt);

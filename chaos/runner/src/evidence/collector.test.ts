@@ -121,7 +121,7 @@ test("paths of the host are shortened, the longest value wins, and a pod's name 
 });
 
 test("an excerpt has what is closest to the moments, and a chatty container doesn't displace a quiet one", () => {
-  const line = (source: string, at_ms: number): LogEntry => ({ at_ms, source, kind: "log", text: `${source}${at_ms}` });
+  const line = (source: string, atMs: number): LogEntry => ({ atMs, source, kind: "log", text: `${source}${atMs}` });
   const entries = [...Array.from({ length: 1000 }, (_, i) => line("chatty", i)), line("quiet", 900)];
   assert.deepEqual(textsOf(excerpt(entries, [500], 4)), ["chatty499", "chatty500", "chatty501", "quiet900"]);
 });

@@ -19,12 +19,12 @@ const SYSTEM_NAMESPACE = "kube-system";
 /** The labels that name the program of a pod in kube-system. */
 const COMPONENT_LABELS = ["component", "k8s-app"];
 /** For each container, a request stays open. The targets of faults and the replacements of pods may exceed the first limit. */
-const CONTAINERS_MAX = 24;
+const MAX_CONTAINERS = 24;
 /** Below the 64 connections of an HTTP client, which also has to read the logs of Tasks and checks. */
-const CONTAINERS_WITH_TARGETS_MAX = 56;
-const EVENTS_MAX = 5000;
-const ENTRIES_MAX = 400;
-const TEXT_LENGTH_MAX = 500;
+const MAX_CONTAINERS_WITH_TARGETS = 56;
+const MAX_EVENTS = 5000;
+const MAX_ENTRIES = 400;
+const MAX_TEXT_LENGTH = 500;
 const TIMEOUT_MS = 4000;
 /** An event's own time is in whole seconds. If it arrives within this time, its arrival is more precise. */
 const EVENT_DELAY_MS = 2000;
@@ -69,7 +69,7 @@ export class EvidenceCollector {
   private readonly images = new Set<string>();
   private readonly skipped = new Set<string>();
   private readonly stopped = new AbortController();
-  private since_ms = 0;
+  private sinceMs = 0;
 
   constructor(deps: CollectorDeps, { spec }: Experiment, pods: Informer<Pod>, nodes?: Lister<Node>) {
     this.deps = deps;
@@ -86,13 +86,13 @@ export class EvidenceCollector {
 
   /** Call it when the informer has synced, and before the workloads start. */
   async start(): Promise<void> {
-    this.since_ms = this.deps.clock.now();
+    this.sinceMs = this.deps.clock.now();
     await this.readSecrets();
     if (this.stopped.signal.aborted) return;
     const factory = createInformerFactory({ ...this.deps, client: this.deps.api });
     factory.informer(Events).subscribe({ add: (event) => this.addEvent(event), update: (event) => this.addEvent(event) });
     factory.start(this.stopped.signal);
-    const follow = (pod: Pod) => this.follow(pod, CONTAINERS_MAX);
+    const follow = (pod: Pod) => this.follow(pod, MAX_CONTAINERS);
     const markGone = ({ metadata }: Pod) => {
       for (const [key, { log }] of this.logs) if (key.startsWith(`${metadata.namespace}/${metadata.name}/`)) log.isGone = true;
     };
@@ -114,12 +114,12 @@ export class EvidenceCollector {
     for (const component of components) this.components.add(component);
     if (components.length > 0) this.namespaces.add(SYSTEM_NAMESPACE);
     if (namespace) this.namespaces.add(namespace);
-    if (target) this.follow(target, CONTAINERS_WITH_TARGETS_MAX);
-    for (const pod of pods) this.follow(pod, CONTAINERS_MAX);
+    if (target) this.follow(target, MAX_CONTAINERS_WITH_TARGETS);
+    for (const pod of pods) this.follow(pod, MAX_CONTAINERS);
   }
 
-  /** @param moments_ms on the monotonic clock, the most interesting first. The entries around them are kept */
-  async finish(moments_ms: readonly number[]): Promise<Evidence> {
+  /** @param momentsMs on the monotonic clock, the most interesting first. The entries around them are kept */
+  async finish(momentsMs: readonly number[]): Promise<Evidence> {
     const { clock, signal } = this.deps;
     this.stopped.abort();
     const logs = [...this.logs.values()];
@@ -128,22 +128,22 @@ export class EvidenceCollector {
       // An operator may have created or changed one since the start.
       signal.aborted || this.readSecrets(),
     ]);
-    const offset_ms = clock.monotonic() - clock.now();
+    const offsetMs = clock.monotonic() - clock.now();
     const lines = logs.flatMap(({ log: { container, lines }, isOnlyContainer }) => {
       if (!this.redactable.has(container.namespace)) return [];
       const origin = { source: container.pod, ...(!isOnlyContainer && { container: container.container }) };
-      return lines.map(({ unix_ms, text }): LogEntry => ({ at_ms: unix_ms + offset_ms, ...origin, kind: "log", text }));
+      return lines.map(({ unixMs, text }): LogEntry => ({ atMs: unixMs + offsetMs, ...origin, kind: "log", text }));
     });
     const events = this.events.filter(({ namespace }) => namespace === undefined || this.redactable.has(namespace));
     const all = [...lines, ...events.map(({ namespace, ...entry }) => entry)];
-    const entries = excerpt(all, moments_ms, ENTRIES_MAX).map((entry) => ({ ...entry, text: this.printable(entry.text) }));
+    const entries = excerpt(all, momentsMs, MAX_ENTRIES).map((entry) => ({ ...entry, text: this.printable(entry.text) }));
     return { entries, total: all.length, gaps: this.gaps().map((gap) => this.printable(gap)), images: [...this.images].sort() };
   }
 
   /** Truncation comes last, so that it never leaves half of a secret. */
   private printable(text: string): string {
     const redacted = this.redact(text);
-    return boundedOutput(redacted.length > TEXT_LENGTH_MAX ? `${redacted.slice(0, TEXT_LENGTH_MAX)}…` : redacted);
+    return boundedOutput(redacted.length > MAX_TEXT_LENGTH ? `${redacted.slice(0, MAX_TEXT_LENGTH)}…` : redacted);
   }
 
   private gaps(): string[] {
@@ -153,7 +153,7 @@ export class EvidenceCollector {
       ...[...unredactable].map((namespace) => `namespace ${namespace}: omitted, because its Secrets couldn't be read for redaction`),
       ...logs.flatMap(({ container, problem }) => (problem ? [`${container.pod}/${container.container}: ${problem}`] : [])),
       ...(this.skipped.size > 0 ? [`${this.skipped.size} more containers: not collected, because there are too many`] : []),
-      ...(this.events.length === EVENTS_MAX ? [`events: only the first ${EVENTS_MAX} were collected`] : []),
+      ...(this.events.length === MAX_EVENTS ? [`events: only the first ${MAX_EVENTS} were collected`] : []),
     ];
   }
 
@@ -163,25 +163,25 @@ export class EvidenceCollector {
     return namespace !== SYSTEM_NAMESPACE || componentsOf({ metadata }).some((component) => this.components.has(component));
   }
 
-  private follow(pod: Pod, containers_max: number): void {
+  private follow(pod: Pod, maxContainers: number): void {
     if (this.stopped.signal.aborted || !this.isOfInterest(pod)) return;
     const node = this.nodes?.get(pod.spec?.nodeName ?? "");
     if (node && isHollow(node)) return; // its containers have no logs
     const { namespace = "", name = "" } = pod.metadata;
     const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
     // Init containers that were done before the run have nothing to say.
-    const isRecent = ({ state }: (typeof containerStatuses)[number]) => !(Date.parse(state?.terminated?.finishedAt ?? "") < this.since_ms);
+    const isRecent = ({ state }: (typeof containerStatuses)[number]) => !(Date.parse(state?.terminated?.finishedAt ?? "") < this.sinceMs);
     const isOnlyContainer = (container: string) => containerStatuses.length === 1 && containerStatuses[0]?.name === container;
     for (const { name: container, containerID, restartCount } of [...initContainerStatuses.filter(isRecent), ...containerStatuses]) {
       const key = `${namespace}/${name}/${container}`;
       if (!containerID) continue;
       const isNew = !this.logs.has(key);
-      if (isNew && (this.logs.size >= CONTAINERS_WITH_TARGETS_MAX || this.liveContainers() >= containers_max)) {
+      if (isNew && (this.logs.size >= MAX_CONTAINERS_WITH_TARGETS || this.liveContainers() >= maxContainers)) {
         this.skipped.add(key);
         continue;
       }
       if (isNew) {
-        const log = new ContainerLog(this.deps, { namespace, pod: name, container }, this.since_ms);
+        const log = new ContainerLog(this.deps, { namespace, pod: name, container }, this.sinceMs);
         this.logs.set(key, { log, isOnlyContainer: isOnlyContainer(container) });
         this.skipped.delete(key);
       }
@@ -197,13 +197,13 @@ export class EvidenceCollector {
   private addEvent({ involvedObject, type, reason, message, lastTimestamp, eventTime, series }: Event): void {
     const { clock } = this.deps;
     const { kind = "", namespace, name = "" } = involvedObject ?? {};
-    const age_ms = clock.now() - Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? "");
-    if (clock.now() - age_ms < this.since_ms || this.events.length >= EVENTS_MAX) return;
+    const ageMs = clock.now() - Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? "");
+    if (clock.now() - ageMs < this.sinceMs || this.events.length >= MAX_EVENTS) return;
     const pod = kind === "Pod" ? this.pods.lister.get(name, namespace) : undefined;
     const isInApplication = namespace !== SYSTEM_NAMESPACE && this.namespaces.has(namespace ?? "");
     if (kind !== "Node" && !(pod ? this.isOfInterest(pod) : isInApplication)) return;
     this.events.push({
-      at_ms: clock.monotonic() - (age_ms > EVENT_DELAY_MS ? age_ms : 0),
+      atMs: clock.monotonic() - (ageMs > EVENT_DELAY_MS ? ageMs : 0),
       namespace: kind === "Node" ? undefined : namespace,
       source: kind === "Pod" || kind === "Node" ? name : `${kind.toLowerCase()}/${name}`,
       kind: type === "Warning" ? "warning" : "event",

@@ -7,10 +7,10 @@ import type { LogRequest, RequestDeps } from "../watch/attempt.ts";
 
 const RETRY_MS = 2000;
 /** The rest of a log is ignored. This bounds both memory and CPU time. */
-const LOG_LENGTH_MAX = 2 * 1024 * 1024;
+const MAX_LOG_LENGTH = 2 * 1024 * 1024;
 
 export interface LogLine {
-  unix_ms: number;
+  unixMs: number;
   text: string;
 }
 
@@ -22,24 +22,24 @@ export class ContainerLog {
   /** Whether the pod has been deleted. */
   isGone = false;
   private readonly deps: { clock: Clock; requests: Pick<RequestDeps, "streamLog"> };
-  private readonly since_ms: number;
-  private remainingLength = LOG_LENGTH_MAX;
+  private readonly sinceMs: number;
+  private remainingLength = MAX_LOG_LENGTH;
   /** The timestamp of the last line, in nanoseconds with a fixed width, and how many lines have it. */
   private cursor = { timestamp: "", count: 0 };
   private instance: { id: string; hasUnreadPrevious: boolean; abort: AbortController } | undefined;
   private reading = Promise.resolve();
   private error: string | undefined;
 
-  /** @param since_ms Unix time */
-  constructor(deps: ContainerLog["deps"], container: Container, since_ms: number) {
+  /** @param sinceMs Unix time */
+  constructor(deps: ContainerLog["deps"], container: Container, sinceMs: number) {
     this.deps = deps;
     this.container = container;
-    this.since_ms = since_ms;
+    this.sinceMs = sinceMs;
   }
 
   /** Why the log is incomplete, if it is known to be. */
   get problem(): string | undefined {
-    return this.remainingLength <= 0 ? `only the first ${LOG_LENGTH_MAX / 1024 / 1024} MiB were read` : this.error;
+    return this.remainingLength <= 0 ? `only the first ${MAX_LOG_LENGTH / 1024 / 1024} MiB were read` : this.error;
   }
 
   /** Follows this instance of the container. The stream of the one before may never end, if its node has lost power. */
@@ -83,7 +83,7 @@ export class ContainerLog {
 
   private async request(options: Pick<LogRequest, "previous" | "follow">, signal: AbortSignal, onResponse = () => {}): Promise<void> {
     if (this.remainingLength <= 0) return;
-    const sinceTime = rfc3339(this.lines.at(-1)?.unix_ms ?? this.since_ms);
+    const sinceTime = rfc3339(this.lines.at(-1)?.unixMs ?? this.sinceMs);
     const chunks = await raceAbort(signal, this.deps.requests.streamLog({ ...this.container, ...options, sinceTime }, signal));
     onResponse();
     const decoder = new TextDecoder();
@@ -108,10 +108,10 @@ export class ContainerLog {
   }
 
   private add(timestamp: string, text: string): void {
-    const unix_ms = Date.parse(timestamp);
+    const unixMs = Date.parse(timestamp);
     // The kubelet reports its own errors in the stream, without a timestamp.
-    if (Number.isNaN(unix_ms)) return;
+    if (Number.isNaN(unixMs)) return;
     this.cursor = { timestamp, count: timestamp === this.cursor.timestamp ? this.cursor.count + 1 : 1 };
-    if (unix_ms >= this.since_ms && text.trim()) this.lines.push({ unix_ms, text });
+    if (unixMs >= this.sinceMs && text.trim()) this.lines.push({ unixMs, text });
   }
 }

@@ -3,7 +3,7 @@ import { groupBy } from "@flotilla/base";
 /** A line of a container's log, or a Kubernetes event. */
 export interface LogEntry {
   /** On the monotonic clock. */
-  at_ms: number;
+  atMs: number;
   /** The name of the pod, or of the object that an event is about. */
   source: string;
   /** Only set if the pod has several. */
@@ -13,21 +13,21 @@ export interface LogEntry {
 }
 
 /** Comparing each line with more would cost too much. */
-const MOMENTS_MAX = 60;
+const MAX_MOMENTS = 60;
 
 /**
  * Selects the entries that are closest to the moments of interest, in chronological order. Each container gets an equal share, so that a
  * chatty one can't displace the others, and what a quiet one doesn't need goes to the rest.
  */
-export function excerpt(entries: readonly LogEntry[], moments_ms: readonly number[], entries_max: number): LogEntry[] {
-  const moments = moments_ms.slice(0, MOMENTS_MAX);
-  const distance = ({ at_ms }: LogEntry) => moments.reduce((least, moment) => Math.min(least, Math.abs(at_ms - moment)), Number.MAX_VALUE);
+export function excerpt(entries: readonly LogEntry[], momentsMs: readonly number[], maxEntries: number): LogEntry[] {
+  const moments = momentsMs.slice(0, MAX_MOMENTS);
+  const distance = ({ atMs }: LogEntry) => moments.reduce((least, moment) => Math.min(least, Math.abs(atMs - moment)), Number.MAX_VALUE);
   const groups = [...groupBy(entries, ({ kind, source, container }) => (kind === "log" ? `${source}/${container}` : kind)).values()];
   const selected = new Set<LogEntry>();
   for (const [i, group] of groups.sort((a, b) => a.length - b.length).entries()) {
-    const share = Math.floor((entries_max - selected.size) / (groups.length - i));
-    const ranked = group.map((entry) => ({ entry, distance_ms: distance(entry) })).sort((a, b) => a.distance_ms - b.distance_ms);
+    const share = Math.floor((maxEntries - selected.size) / (groups.length - i));
+    const ranked = group.map((entry) => ({ entry, distanceMs: distance(entry) })).sort((a, b) => a.distanceMs - b.distanceMs);
     for (const { entry } of ranked.slice(0, share)) selected.add(entry);
   }
-  return entries.filter((entry) => selected.has(entry)).sort((a, b) => a.at_ms - b.at_ms);
+  return entries.filter((entry) => selected.has(entry)).sort((a, b) => a.atMs - b.atMs);
 }

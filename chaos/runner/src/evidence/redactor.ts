@@ -3,10 +3,10 @@ import { isRecord } from "./spec-fields.ts";
 
 const REDACTED = "[redacted]";
 /** Shorter values, such as "1" or "on", would garble every line. */
-const LENGTH_MIN = 4;
+const MIN_LENGTH = 4;
 /** Shorter values are only replaced as whole words. */
 const DISTINCTIVE_LENGTH = 8;
-const LENGTH_MAX = 4096;
+const MAX_LENGTH = 4096;
 const SECRET_NAME = /pass(word|wd|phrase)?$|secret|token|api[-_]?key|authorization|cookie/i;
 
 interface Rule {
@@ -28,9 +28,9 @@ export class Redactor {
   addSecret(value: string): void {
     const lines = value.split("\n").map((line) => line.trim());
     const base64 = Buffer.from(value).toString("base64");
-    for (const line of lines.filter(({ length }) => length >= (lines.filter(Boolean).length > 1 ? DISTINCTIVE_LENGTH : LENGTH_MIN))) {
+    for (const line of lines.filter(({ length }) => length >= (lines.filter(Boolean).length > 1 ? DISTINCTIVE_LENGTH : MIN_LENGTH))) {
       for (const form of [line, encodeURIComponent(line.toWellFormed()), JSON.stringify(line).slice(1, -1), base64]) {
-        this.add({ text: form.slice(0, LENGTH_MAX), replacement: REDACTED, isWholeWord: form.length < DISTINCTIVE_LENGTH });
+        this.add({ text: form.slice(0, MAX_LENGTH), replacement: REDACTED, isWholeWord: form.length < DISTINCTIVE_LENGTH });
       }
     }
   }
@@ -67,7 +67,7 @@ export class Redactor {
     let redacted = "";
     let copied = 0;
     for (let at = 0; at < text.length; at = Math.max(at + 1, copied)) {
-      const rule = this.index.get(text.slice(at, at + LENGTH_MIN))?.find((each) => matches(each, text, at));
+      const rule = this.index.get(text.slice(at, at + MIN_LENGTH))?.find((each) => matches(each, text, at));
       if (!rule) continue;
       redacted += text.slice(copied, at) + rule.replacement;
       copied = at + rule.text.length;
@@ -76,7 +76,7 @@ export class Redactor {
   };
 
   private add(rule: Rule): void {
-    if (rule.text.length < LENGTH_MIN) return;
+    if (rule.text.length < MIN_LENGTH) return;
     this.rules.set(rule.text, rule);
     this.index = undefined;
   }
@@ -86,7 +86,7 @@ export class Redactor {
     const rules = [...this.rules.values()].filter(({ text }) => !names.includes(`-${text}-`));
     return groupBy(
       rules.sort((a, b) => b.text.length - a.text.length),
-      ({ text }) => text.slice(0, LENGTH_MIN),
+      ({ text }) => text.slice(0, MIN_LENGTH),
     );
   }
 }

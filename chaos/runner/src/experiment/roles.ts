@@ -22,7 +22,7 @@ export interface Role {
 
 const METHODS = ["command", "lease", "service"] as const;
 /** Each check may start a process in every candidate. */
-const INTERVAL_MIN_MS = 50;
+const MIN_INTERVAL_MS = 50;
 
 export const ROLE: JsonSchema = object(
   {
@@ -60,8 +60,8 @@ export function validateRoles(roles: readonly Role[], path: string, errors: Fiel
     if (second) errors.forbidden(`${at}.${second}`, `may not be set together with ${method}`);
     if (role.container && !role.command) errors.forbidden(`${at}.container`, "only applies to command");
     for (const field of ["interval", "timeout"] as const) {
-      if (durationToMs(role[field]) < INTERVAL_MIN_MS)
-        errors.invalid(`${at}.${field}`, role[field], `must be at least ${INTERVAL_MIN_MS}ms`);
+      if (durationToMs(role[field]) < MIN_INTERVAL_MS)
+        errors.invalid(`${at}.${field}`, role[field], `must be at least ${MIN_INTERVAL_MS}ms`);
     }
     try {
       parseLabelSelector(role.labelSelector);

@@ -23,7 +23,7 @@ export interface ExploreConfig extends Omit<ChaosConfig, "files"> {
   file: string;
   /** The experiment file to write, or "" for one in the current directory that is named after the seed. */
   output: string;
-  duration_ms: number;
+  durationMs: number;
   /** Whether to print the events of each run. */
   isVerbose: boolean;
   /** The command that runs an experiment, without the file. */
@@ -32,7 +32,7 @@ export interface ExploreConfig extends Omit<ChaosConfig, "files"> {
 
 const DEFAULT_REPEATS = 5;
 /** With its prefix and the date, a snapshot's name must fit into 63 characters. */
-const SNAPSHOT_STEM_MAX = 38;
+const MAX_SNAPSHOT_STEM = 38;
 
 /** Searches for a fault schedule that fails an experiment, and exits with the code of the verdict. */
 export async function createExplorer(deps: ChaosDeps, config: ExploreConfig): Promise<Component> {
@@ -77,7 +77,7 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
   };
   const unregister = publishProcessRecord(config.running, { experiment: metadata.name, since: rfc3339(clock.now()) });
   const verdict = await search(
-    { source, catalog, snapshot, seed, duration_ms: config.duration_ms, repeats: config.runs ?? DEFAULT_REPEATS },
+    { source, catalog, snapshot, seed, durationMs: config.durationMs, repeats: config.runs ?? DEFAULT_REPEATS },
     {
       ...deps,
       run: (experiment, text) => runFile({ path: output, text, experiment }, runDeps),
@@ -111,7 +111,7 @@ async function findFaults({ experiment: { spec } }: Source, { api, control, prin
 }
 
 async function saveSnapshot(experiment: string, { clock, control, print, signal }: Deps): Promise<string> {
-  const name = `explore-${experiment.slice(0, SNAPSHOT_STEM_MAX)}-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`;
+  const name = `explore-${experiment.slice(0, MAX_SNAPSHOT_STEM)}-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`;
   print(`Saving the snapshot ${name}, from which each run starts\n`);
   await control.saveSnapshot(name, signal);
   return name;

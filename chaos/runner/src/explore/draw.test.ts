@@ -11,7 +11,7 @@ import { type FaultSchedule, scheduleText } from "./schedule.ts";
 import { findTargetGroups } from "./targets.ts";
 
 const primary = { name: "primary", namespace: "db", labelSelector: "app=db", service: "db" };
-const limits = { maxFaults: 3, maxDuration_s: 20 };
+const limits = { maxFaults: 3, maxDurationSeconds: 20 };
 
 /** The pods are on different nodes. In kube-system they are components, and the first one leads. */
 function setUp(spec: object, size = 3, namespace = "db") {
@@ -58,10 +58,10 @@ test("schedules keep their limits, and a fault only overlaps a network fault tha
   for (const schedule of schedules) {
     const text = scheduleText(schedule);
     assert.ok(schedule.length <= limits.maxFaults, text);
-    for (const [i, { duration_s, wait_s, overlaps }] of schedule.entries()) {
+    for (const [i, { durationSeconds, waitSeconds, overlaps }] of schedule.entries()) {
       const previous = schedule[i - 1];
-      assert.ok(duration_s <= limits.maxDuration_s, text);
-      if (overlaps) assert.ok(previous?.fault.template.templateType === "NetworkChaos" && wait_s < previous.duration_s, text);
+      assert.ok(durationSeconds <= limits.maxDurationSeconds, text);
+      if (overlaps) assert.ok(previous?.fault.template.templateType === "NetworkChaos" && waitSeconds < previous.durationSeconds, text);
     }
   }
 });
@@ -76,10 +76,10 @@ test("every fault makes a valid experiment", () => {
 test("the file has the schedule's timing, and its recovery limit begins when the faults end", () => {
   const workloads = [{ name: "own", command: ["sh"], files: ["client.sh"] }];
   const { source, catalog } = setUp({ roles: [primary], workloads, expect: { recovery: "1m" } });
-  const scheduled = (text: string, wait_s: number, duration_s: number, overlaps = false) => {
+  const scheduled = (text: string, waitSeconds: number, durationSeconds: number, overlaps = false) => {
     const fault = catalog.find((each) => each.text === text);
     assert.ok(fault);
-    return { fault, wait_s, duration_s, overlaps };
+    return { fault, waitSeconds, durationSeconds, overlaps };
   };
   const schedule = [
     scheduled("disconnect the primary", 0, 10),

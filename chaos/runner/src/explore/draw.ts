@@ -5,10 +5,10 @@ import type { FaultSchedule, ScheduledFault } from "./schedule.ts";
 
 export interface DrawLimits {
   maxFaults: number;
-  maxDuration_s: number;
+  maxDurationSeconds: number;
 }
 
-const WAIT_MAX_S = 8;
+const MAX_WAIT_SECONDS = 8;
 const OVERLAP_PROBABILITY = 0.5;
 /** Most faults should outlast a failover, but some should end in the middle of one. */
 const SHORT_PROBABILITY = 0.25;
@@ -38,19 +38,23 @@ function* drawFaults(catalog: readonly CatalogFault[], random: Random): Generato
 }
 
 function drawTiming(fault: CatalogFault, previous: ScheduledFault | undefined, limits: DrawLimits, random: Random): ScheduledFault {
-  const { maxDuration_s } = limits;
+  const { maxDurationSeconds } = limits;
   const isShort = random.next() < SHORT_PROBABILITY;
-  const duration_s = isInstant(fault) ? 0 : isShort ? upTo(random, Math.ceil(maxDuration_s / 2)) : upperHalf(random, maxDuration_s);
-  if (!previous) return { fault, wait_s: 0, duration_s, overlaps: false };
+  const durationSeconds = isInstant(fault)
+    ? 0
+    : isShort
+      ? upTo(random, Math.ceil(maxDurationSeconds / 2))
+      : upperHalf(random, maxDurationSeconds);
+  if (!previous) return { fault, waitSeconds: 0, durationSeconds, overlaps: false };
   const overlaps = canOverlap(previous, fault) && random.next() < OVERLAP_PROBABILITY;
-  return { fault, wait_s: upTo(random, overlaps ? previous.duration_s - 1 : WAIT_MAX_S), duration_s, overlaps };
+  return { fault, waitSeconds: upTo(random, overlaps ? previous.durationSeconds - 1 : MAX_WAIT_SECONDS), durationSeconds, overlaps };
 }
 
 const isOnNetwork = ({ action }: CatalogFault): boolean => action === "partition" || action === "delay";
 
 /** Only a network fault leaves all pods running for another fault to hit. There may be no leader meanwhile, or two. */
 const canOverlap = (previous: ScheduledFault, next: CatalogFault): boolean =>
-  isOnNetwork(previous.fault) && previous.duration_s > 1 && !isOnNetwork(next) && !next.needsLeader;
+  isOnNetwork(previous.fault) && previous.durationSeconds > 1 && !isOnNetwork(next) && !next.needsLeader;
 
 /** An integer from 1 to `max`. */
 const upTo = (random: Random, max: number): number => 1 + randomInt(random, max);

@@ -5,7 +5,7 @@ import { writeExperiment } from "../create/compose.ts";
 import { readExperimentWithoutFaults } from "../experiment/read.ts";
 import type { ExperimentWithoutFaults } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
-import { type FaultSchedule, length_s, scheduleText, workflowOf } from "./schedule.ts";
+import { type FaultSchedule, lengthSeconds, scheduleText, workflowOf } from "./schedule.ts";
 
 /** The file that a search begins with. */
 export interface Source {
@@ -29,7 +29,7 @@ export function readSource(text: string, name: string, relocate: (path: string) 
 export function experimentFile({ experiment, spec }: Source, schedule: FaultSchedule, snapshot: string, seed: number): string {
   const text = scheduleText(schedule);
   // The limit counts from the first fault, but its author didn't know how long the faults would last.
-  const recovery = formatDuration(durationToMs(experiment.spec.expect.recovery) + 1000 * length_s(schedule));
+  const recovery = formatDuration(durationToMs(experiment.spec.expect.recovery) + 1000 * lengthSeconds(schedule));
   return writeExperiment(experiment.metadata.name, {
     ...spec,
     description: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,

@@ -4,9 +4,9 @@ import { type CatalogFault, isInstant } from "./catalog.ts";
 export interface ScheduledFault {
   fault: CatalogFault;
   /** The time since the previous fault has ended, or with `overlaps`, since it has begun. */
-  wait_s: number;
+  waitSeconds: number;
   /** 0 for an instantaneous fault. */
-  duration_s: number;
+  durationSeconds: number;
   /** Whether it begins while the previous fault lasts. That one then doesn't overlap its own predecessor. */
   overlaps: boolean;
 }
@@ -16,22 +16,22 @@ export type FaultSchedule = readonly ScheduledFault[];
 
 /** One line for each fault, such as "after 3s, pause the primary for 10s". */
 export const scheduleLines = (schedule: FaultSchedule): string[] =>
-  schedule.map(({ fault, wait_s, duration_s, overlaps }) => {
-    const when = overlaps ? `${wait_s}s into that, ` : wait_s > 0 ? `after ${wait_s}s, ` : "";
-    return `${when}${fault.text}${isInstant(fault) ? "" : ` for ${duration_s}s`}`;
+  schedule.map(({ fault, waitSeconds, durationSeconds, overlaps }) => {
+    const when = overlaps ? `${waitSeconds}s into that, ` : waitSeconds > 0 ? `after ${waitSeconds}s, ` : "";
+    return `${when}${fault.text}${isInstant(fault) ? "" : ` for ${durationSeconds}s`}`;
   });
 
 export const scheduleText = (schedule: FaultSchedule): string => scheduleLines(schedule).join("; ");
 
 /** The time from the start of the first fault to the end of the last, if no fault has to wait for its target. */
-export function length_s(schedule: FaultSchedule): number {
-  let start_s = 0;
-  let end_s = 0;
-  for (const { wait_s, duration_s, overlaps } of schedule) {
-    start_s = (overlaps ? start_s : end_s) + wait_s;
-    end_s = Math.max(end_s, start_s + duration_s);
+export function lengthSeconds(schedule: FaultSchedule): number {
+  let startSeconds = 0;
+  let endSeconds = 0;
+  for (const { waitSeconds, durationSeconds, overlaps } of schedule) {
+    startSeconds = (overlaps ? startSeconds : endSeconds) + waitSeconds;
+    endSeconds = Math.max(endSeconds, startSeconds + durationSeconds);
   }
-  return end_s;
+  return endSeconds;
 }
 
 /** Converts a schedule to the `faults` of an experiment. */
@@ -42,12 +42,12 @@ export function workflowOf(schedule: FaultSchedule): Workflow {
     return template.name;
   };
   const steps: string[] = [];
-  for (const [i, { fault, wait_s, duration_s, overlaps }] of schedule.entries()) {
+  for (const [i, { fault, waitSeconds, durationSeconds, overlaps }] of schedule.entries()) {
     const number = i + 1;
     const { templateType, ...spec } = fault.template;
     const children = [
-      ...(wait_s > 0 ? [add({ name: `wait-${number}`, templateType: "Suspend", deadline: `${wait_s}s` })] : []),
-      add({ name: `${fault.action}-${number}`, templateType, ...(!isInstant(fault) && { deadline: `${duration_s}s` }), ...spec }),
+      ...(waitSeconds > 0 ? [add({ name: `wait-${number}`, templateType: "Suspend", deadline: `${waitSeconds}s` })] : []),
+      add({ name: `${fault.action}-${number}`, templateType, ...(!isInstant(fault) && { deadline: `${durationSeconds}s` }), ...spec }),
     ];
     if (overlaps) {
       const delayed = add({ name: `delayed-${number}`, templateType: "Serial", children });

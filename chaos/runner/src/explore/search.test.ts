@@ -21,13 +21,13 @@ const SPEC = {
 /** A cluster whose database misbehaves once its node has been off for two seconds. */
 function withBug(behavior: Behavior = "lose"): SimulatedCluster & { runs: number } {
   const cluster = Object.assign(new SimulatedCluster(), { runs: 0 });
-  let since_ms = 0;
+  let sinceMs = 0;
   cluster.onRestore = () => cluster.runs++;
   cluster.onFault = () => {
-    since_ms = cluster.clock.monotonic();
+    sinceMs = cluster.clock.monotonic();
   };
   const isOff = () => cluster.state === "faulty" && cluster.fault?.kind?.$case === "process";
-  cluster.database.behavior = () => (isOff() && cluster.clock.monotonic() - since_ms > 2000 ? behavior : "work");
+  cluster.database.behavior = () => (isOff() && cluster.clock.monotonic() - sinceMs > 2000 ? behavior : "work");
   return cluster;
 }
 
@@ -38,7 +38,7 @@ async function explore(cluster: SimulatedCluster, onKeep = () => {}) {
   const files: string[] = [];
   let output = "";
   const searching = search(
-    { source, catalog, snapshot: "saved", seed: 1, duration_ms: 30_000, repeats: 2 },
+    { source, catalog, snapshot: "saved", seed: 1, durationMs: 30_000, repeats: 2 },
     {
       clock: cluster.clock,
       run: async (experiment) => ({ outcome: await cluster.start(experiment), sources: [] }),

@@ -17,7 +17,7 @@ export interface SearchConfig {
   snapshot: string;
   seed: number;
   /** No schedule is drawn after this time. Shrinking and repeating a failure come on top. */
-  duration_ms: number;
+  durationMs: number;
   /** How often the smallest failing schedule is repeated. */
   repeats: number;
 }
@@ -40,9 +40,9 @@ interface Found {
   result: FileOutcome;
 }
 
-const SHRINK_RUNS_MAX = 30;
+const MAX_SHRINK_RUNS = 30;
 /** If this many runs in a row end before their first fault, the next ones would too. */
-const FALSE_STARTS_MAX = 3;
+const MAX_FALSE_STARTS = 3;
 
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
@@ -54,7 +54,7 @@ export function search(config: SearchConfig, deps: SearchDeps): Promise<Verdict>
 class Search {
   private readonly config: SearchConfig;
   private readonly deps: SearchDeps;
-  private readonly start_ms: number;
+  private readonly startMs: number;
   /** Of the schedules that were drawn. */
   private readonly totals = { passed: 0, inconclusive: 0, passedFaults: 0 };
   private falseStarts = 0;
@@ -62,7 +62,7 @@ class Search {
   constructor(config: SearchConfig, deps: SearchDeps) {
     this.config = config;
     this.deps = deps;
-    this.start_ms = deps.clock.monotonic();
+    this.startMs = deps.clock.monotonic();
   }
 
   async finish(): Promise<Verdict> {
@@ -84,10 +84,14 @@ class Search {
   }
 
   private async findFailure(): Promise<Found | undefined> {
-    const { catalog, source, duration_ms } = this.config;
+    const { catalog, source, durationMs } = this.config;
     const { maxFaults, maxDuration } = source.experiment.spec.explore;
-    const schedules = drawSchedules(catalog, { maxFaults, maxDuration_s: Math.floor(durationToMs(maxDuration) / 1000) }, this.config.seed);
-    for (let i = 0; !this.isStopped() && this.deps.clock.monotonic() - this.start_ms < duration_ms; i++) {
+    const schedules = drawSchedules(
+      catalog,
+      { maxFaults, maxDurationSeconds: Math.floor(durationToMs(maxDuration) / 1000) },
+      this.config.seed,
+    );
+    for (let i = 0; !this.isStopped() && this.deps.clock.monotonic() - this.startMs < durationMs; i++) {
       const schedule = schedules.next().value;
       const seed = this.config.seed + i;
       const { trial, result } = await this.run(`Schedule ${i + 1}`, schedule, seed);
@@ -106,7 +110,7 @@ class Search {
     let isRetry = false;
     let next = shrinker.next();
     for (let runs = 0; !next.done; runs++) {
-      if (this.isStopped() || runs === SHRINK_RUNS_MAX) return { smallest, caveat: `shrinking stopped after ${counted(runs, "run")}` };
+      if (this.isStopped() || runs === MAX_SHRINK_RUNS) return { smallest, caveat: `shrinking stopped after ${counted(runs, "run")}` };
       const schedule = next.value;
       const { trial, result } = await this.run("Shrinking", schedule, first.seed);
       // An inconclusive run doesn't tell whether the schedule fails, so it gets a second one.
@@ -137,7 +141,7 @@ class Search {
   private reportNoFailure(): Verdict {
     const { passed, inconclusive, passedFaults } = this.totals;
     const verdict = this.isStopped() ? "aborted" : passed > 0 ? "passed" : "inconclusive";
-    const why = this.falseStarts >= FALSE_STARTS_MAX ? `${FALSE_STARTS_MAX} runs in a row ended before their first fault; ` : "";
+    const why = this.falseStarts >= MAX_FALSE_STARTS ? `${MAX_FALSE_STARTS} runs in a row ended before their first fault; ` : "";
     this.deps.print(
       `\n${verdict.toUpperCase()}: ${why}no failure was found in ${this.elapsed()} with seed ${this.config.seed}\n` +
         `  Passed: ${counted(passed, "schedule")} with ${counted(passedFaults, "fault")}\n` +
@@ -173,11 +177,11 @@ class Search {
   }
 
   private isStopped(): boolean {
-    return this.deps.signal.aborted || this.falseStarts >= FALSE_STARTS_MAX;
+    return this.deps.signal.aborted || this.falseStarts >= MAX_FALSE_STARTS;
   }
 
   private elapsed(): string {
-    return formatDuration(1000 * Math.floor((this.deps.clock.monotonic() - this.start_ms) / 1000));
+    return formatDuration(1000 * Math.floor((this.deps.clock.monotonic() - this.startMs) / 1000));
   }
 }
 

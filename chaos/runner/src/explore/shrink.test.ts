@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { type FaultSchedule, type ScheduledFault, scheduleText } from "./schedule.ts";
 import { shrink } from "./shrink.ts";
 
-const scheduled = (text: string, duration_s: number, wait_s = 0, overlaps = false): ScheduledFault => ({
+const scheduled = (text: string, durationSeconds: number, waitSeconds = 0, overlaps = false): ScheduledFault => ({
   fault: { action: "partition", text, needsLeader: false, template: { templateType: "NetworkChaos" } },
-  duration_s,
-  wait_s,
+  durationSeconds,
+  waitSeconds,
   overlaps,
 });
 const SIX = [..."abcdef"].map((text, i) => scheduled(text, 20, i === 0 ? 0 : 4, text === "d"));
@@ -24,7 +24,7 @@ const find = (schedule: FaultSchedule, text: string) => schedule.find(({ fault }
 
 test("the one fault that matters remains, and is halved for as long as it fails", () => {
   for (const text of "abcdef") {
-    const { smallest, runs } = shrunk(SIX, (schedule) => (find(schedule, text)?.duration_s ?? 0) >= 4);
+    const { smallest, runs } = shrunk(SIX, (schedule) => (find(schedule, text)?.durationSeconds ?? 0) >= 4);
     assert.equal(smallest, `${text} for 5s`);
     assert.ok(runs <= 9, `${runs} runs`);
   }

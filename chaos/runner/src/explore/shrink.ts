@@ -33,13 +33,17 @@ function* withoutChunks(indexes: readonly number[]): Generator<number[]> {
 const subset = (schedule: FaultSchedule, indexes: readonly number[]): FaultSchedule =>
   schedule.flatMap((scheduled, i) => {
     if (!indexes.includes(i)) return [];
-    return { ...scheduled, wait_s: i === indexes[0] ? 0 : scheduled.wait_s, overlaps: scheduled.overlaps && indexes.includes(i - 1) };
+    return {
+      ...scheduled,
+      waitSeconds: i === indexes[0] ? 0 : scheduled.waitSeconds,
+      overlaps: scheduled.overlaps && indexes.includes(i - 1),
+    };
   });
 
 /** Halves each time for as long as the schedule fails. It doesn't bisect further: a fault that is barely long enough rarely fails. */
 function* shorten(failing: FaultSchedule): Shrinker {
   let shortest = failing;
-  for (const field of ["wait_s", "duration_s"] as const) {
+  for (const field of ["waitSeconds", "durationSeconds"] as const) {
     for (const i of failing.keys()) {
       let candidate = halved(shortest, i, field);
       while (candidate && (yield candidate)) {
@@ -52,12 +56,12 @@ function* shorten(failing: FaultSchedule): Shrinker {
 }
 
 /** Returns undefined if the time can't be shorter. */
-function halved(schedule: FaultSchedule, i: number, field: keyof ScheduledFault & `${string}_s`): FaultSchedule | undefined {
+function halved(schedule: FaultSchedule, i: number, field: keyof ScheduledFault & `${string}Seconds`): FaultSchedule | undefined {
   const scheduled = schedule[i];
   const next = schedule[i + 1];
   if (!scheduled) return undefined;
   // A fault must last until the one that overlaps it has begun.
-  const min_s = field === "duration_s" && next?.overlaps ? next.wait_s + 1 : 1;
-  const half_s = Math.max(min_s, Math.ceil(scheduled[field] / 2));
-  return half_s < scheduled[field] ? schedule.with(i, { ...scheduled, [field]: half_s }) : undefined;
+  const minSeconds = field === "durationSeconds" && next?.overlaps ? next.waitSeconds + 1 : 1;
+  const halfSeconds = Math.max(minSeconds, Math.ceil(scheduled[field] / 2));
+  return halfSeconds < scheduled[field] ? schedule.with(i, { ...scheduled, [field]: halfSeconds }) : undefined;
 }

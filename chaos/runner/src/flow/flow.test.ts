@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FieldErrors } from "@flotilla/api";
 import { expressionError, holds } from "./branches.ts";
 import { planSchedule } from "./plan-schedule.ts";
-import { advance, initialStatus, isTrue, matchesStatus, nextCheck_ms, type Outcome } from "./status-check.ts";
+import { advance, initialStatus, isTrue, matchesStatus, nextCheckMs, type Outcome } from "./status-check.ts";
 import type { ScheduleSpec, StatusCheckSpec } from "./types.ts";
 import { validateWorkflow } from "./validate.ts";
 
@@ -33,9 +33,9 @@ const schedule = (spec: Partial<ScheduleSpec>): ScheduleSpec => ({
 
 test("a schedule starts a due run, unless it has missed its starting deadline", () => {
   const plan = (spec: Partial<ScheduleSpec>) => planSchedule(schedule(spec), at("00:30:00"), at("02:10:00"));
-  assert.deepEqual(plan({}), { due_ms: at("02:00:00"), next_ms: at("03:00:00"), tooMany: false });
-  assert.deepEqual(plan({ startingDeadlineSeconds: 60 }), { late_ms: at("02:00:00"), next_ms: at("03:00:00"), tooMany: false });
-  assert.deepEqual(planSchedule(schedule({}), at("02:05:00"), at("02:10:00")), { next_ms: at("03:00:00"), tooMany: false });
+  assert.deepEqual(plan({}), { dueMs: at("02:00:00"), nextMs: at("03:00:00"), tooMany: false });
+  assert.deepEqual(plan({ startingDeadlineSeconds: 60 }), { lateMs: at("02:00:00"), nextMs: at("03:00:00"), tooMany: false });
+  assert.deepEqual(planSchedule(schedule({}), at("02:05:00"), at("02:10:00")), { nextMs: at("03:00:00"), tooMany: false });
 });
 
 const check = (spec: Partial<StatusCheckSpec>): StatusCheckSpec => ({
@@ -55,10 +55,10 @@ function runChecks(spec: Partial<StatusCheckSpec>, outcomes: string): [string, n
   const full = check(spec);
   let status = initialStatus(at("00:00:00"));
   for (const letter of outcomes) {
-    const due_ms = nextCheck_ms(full, status);
-    if (due_ms === undefined) break;
+    const dueMs = nextCheckMs(full, status);
+    if (dueMs === undefined) break;
     const outcome: Outcome = letter === "+" ? "Success" : "Failure";
-    status = advance(full, status, { outcome, started_ms: due_ms }, due_ms);
+    status = advance(full, status, { outcome, startedMs: dueMs }, dueMs);
   }
   const end = status.conditions.find(({ type }) => type === "Completed")!;
   return [end.reason, status.count];

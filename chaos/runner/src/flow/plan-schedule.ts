@@ -3,27 +3,27 @@ import type { ScheduleSpec } from "./types.ts";
 
 export interface SchedulePlan {
   /** The latest due start time. Earlier missed ones are dropped. */
-  due_ms?: number;
+  dueMs?: number;
   /** The first start after now, if there is one. */
-  next_ms?: number;
+  nextMs?: number;
   /** A start that was missed by more than startingDeadlineSeconds, and is skipped because of that. */
-  late_ms?: number;
+  lateMs?: number;
   /** Whether more than 100 starts were missed, which hints at a wrong clock. */
   tooMany: boolean;
 }
 
-/** Decides when a schedule starts something. @param last_ms Unix time of its last start, or of its creation */
-export function planSchedule(spec: ScheduleSpec, last_ms: number, now_ms: number): SchedulePlan {
+/** Decides when a schedule starts something. @param lastMs Unix time of its last start, or of its creation */
+export function planSchedule(spec: ScheduleSpec, lastMs: number, nowMs: number): SchedulePlan {
   const schedule = new Schedule(spec.schedule, undefined, { seconds: true });
-  const { due_ms, tooMany } = schedule.latest(last_ms, now_ms);
+  const { dueMs, tooMany } = schedule.latest(lastMs, nowMs);
   // "@every 5m" counts from the previous start, not from now.
-  const next_ms = schedule.next_ms(due_ms ?? last_ms);
-  const limit_ms = (spec.startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1000;
+  const nextMs = schedule.nextMs(dueMs ?? lastMs);
+  const limitMs = (spec.startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1000;
   const plan = {
     // Starts that are too late anyway don't matter.
-    tooMany: tooMany && schedule.latest(Math.max(last_ms, now_ms - limit_ms), now_ms).tooMany,
-    ...(next_ms === undefined ? {} : { next_ms }),
+    tooMany: tooMany && schedule.latest(Math.max(lastMs, nowMs - limitMs), nowMs).tooMany,
+    ...(nextMs === undefined ? {} : { nextMs }),
   };
-  if (due_ms === undefined) return plan;
-  return now_ms - due_ms > limit_ms ? { ...plan, late_ms: due_ms } : { ...plan, due_ms };
+  if (dueMs === undefined) return plan;
+  return nowMs - dueMs > limitMs ? { ...plan, lateMs: dueMs } : { ...plan, dueMs };
 }

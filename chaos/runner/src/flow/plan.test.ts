@@ -21,11 +21,11 @@ class WorkflowDriver {
     for (let rounds = 0; rounds < 20; rounds++) {
       const { templates, steps, work, isAborted } = this;
       const workflow = { entry: templates[0]!.name, templates };
-      const plan = planWorkflow({ workflow, uid: "u", steps, work, isAborted, now_ms: this.now });
+      const plan = planWorkflow({ workflow, uid: "u", steps, work, isAborted, nowMs: this.now });
       for (const { name, template } of plan.begin) {
         const { templateType: type, children = [], deadline } = templates.find((each) => each.name === template)!;
-        const deadline_ms = deadline ? this.now + Number.parseInt(deadline, 10) : undefined;
-        steps.push({ name, uid: name, template, type, children, deadline_ms, end: undefined });
+        const deadlineMs = deadline ? this.now + Number.parseInt(deadline, 10) : undefined;
+        steps.push({ name, uid: name, template, type, children, deadlineMs, end: undefined });
       }
       for (const { name } of plan.start) work.set(name, { needsCleanup: true });
       for (const { name } of plan.stop) work.get(name)!.needsCleanup = false;

@@ -14,8 +14,8 @@ export interface Step {
   type: string;
   /** The templates of its child steps. */
   children: readonly string[];
-  /** Its deadline, on the same clock as `now_ms`. */
-  deadline_ms: number | undefined;
+  /** Its deadline, on the same clock as `nowMs`. */
+  deadlineMs: number | undefined;
   /** Set once the step has ended and its work is cleaned up. */
   end: EndReason | undefined;
 }
@@ -47,7 +47,7 @@ export interface Observed {
   work: ReadonlyMap<string, Work | undefined>;
   /** Whether the workflow was aborted. */
   isAborted: boolean;
-  now_ms: number;
+  nowMs: number;
 }
 
 export interface WorkflowPlan {
@@ -61,32 +61,32 @@ export interface WorkflowPlan {
   /** All started steps, parents first. `end` is set if the step has ended or has to end now. */
   steps: { step: Step; children: readonly StepSlot[]; end: EndReason | undefined }[];
   /** The next deadline. */
-  next_ms: number | undefined;
+  nextMs: number | undefined;
 }
 
 /**
  * Plans a workflow's next actions, for both `flotilla chaos run` and the Workflow controller. It is level-based: an action is planned again
  * until it is observed as done.
  */
-export function planWorkflow({ workflow, uid, steps, work, isAborted, now_ms }: Observed): WorkflowPlan {
+export function planWorkflow({ workflow, uid, steps, work, isAborted, nowMs }: Observed): WorkflowPlan {
   const byName = new Map(steps.map((step) => [step.name, step]));
   const slotOf = (template: string, parent: Step | undefined, index: number): StepSlot => {
     const name = `${template}-${shortHash(`${parent?.uid ?? uid} ${index}`)}`;
     return { name, template, parent, step: byName.get(name) };
   };
   const entry = slotOf(workflow.entry, undefined, 0);
-  const plan: WorkflowPlan = { entry, begin: [], start: [], stop: [], steps: [], next_ms: undefined };
+  const plan: WorkflowPlan = { entry, begin: [], start: [], stop: [], steps: [], nextMs: undefined };
   if (!entry.step) return { ...plan, begin: [entry] };
   const isAborting = isAborted || steps.some(({ end }) => end === "Aborted");
   const visit = (step: Step, parentEndReason: EndReason | undefined) => {
     const stepWork = work.get(step.name);
     const children = (stepWork?.next ?? step.children).map((template, i) => slotOf(template, step, i));
-    const end = step.end ?? parentEndReason ?? (isAborting ? "Aborted" : endReasonOf(step, stepWork, children, now_ms));
+    const end = step.end ?? parentEndReason ?? (isAborting ? "Aborted" : endReasonOf(step, stepWork, children, nowMs));
     plan.steps.push({ step, children, end });
     if (end) {
       if (stepWork?.needsCleanup) plan.stop.push(step);
     } else {
-      if (step.deadline_ms !== undefined) plan.next_ms = Math.min(plan.next_ms ?? step.deadline_ms, step.deadline_ms);
+      if (step.deadlineMs !== undefined) plan.nextMs = Math.min(plan.nextMs ?? step.deadlineMs, step.deadlineMs);
       if (!stepWork && hasWork(step)) plan.start.push(step);
       plan.begin.push(...nextOf(step, children));
     }
@@ -98,8 +98,8 @@ export function planWorkflow({ workflow, uid, steps, work, isAborted, now_ms }: 
 
 export const hasWork = ({ type }: Step): boolean => !["Serial", "Parallel", "Suspend"].includes(type);
 
-function endReasonOf(step: Step, work: Work | undefined, children: readonly StepSlot[], now_ms: number): EndReason | undefined {
-  if (step.deadline_ms !== undefined && now_ms >= step.deadline_ms) return "DeadlineExceed";
+function endReasonOf(step: Step, work: Work | undefined, children: readonly StepSlot[], nowMs: number): EndReason | undefined {
+  if (step.deadlineMs !== undefined && nowMs >= step.deadlineMs) return "DeadlineExceed";
   if (step.type === "Suspend" || !children.every((child) => child.step?.end)) return undefined;
   return hasWork(step) ? work?.end : "Accomplished";
 }

@@ -98,8 +98,8 @@ const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): 
 const KIND_NAMES = FAULT_KINDS.map(({ name }) => name);
 
 /** The API server only accepts rules with a bounded cost, so the lists and strings that rules read need limits. */
-const TEMPLATES_MAX = 300;
-const CHILDREN_MAX = 100;
+const MAX_TEMPLATES = 300;
+const MAX_CHILDREN = 100;
 /** A step's objects are named after its template plus a five-character suffix, so this must be a valid object name. */
 const NAME: JsonSchema = { ...text, maxLength: 57, pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$" };
 
@@ -108,7 +108,7 @@ export const STEP_FIELDS: Record<string, JsonSchema> = {
   children: described("For `Serial` and `Parallel`: the names of the templates to run.", {
     ...list(NAME),
     minItems: 1,
-    maxItems: CHILDREN_MAX,
+    maxItems: MAX_CHILDREN,
   }),
   task: described(
     "For `Task`: a pod that runs to completion. It must exit with 0, unless a conditional branch handles the failure.",
@@ -131,7 +131,7 @@ export const STEP_FIELDS: Record<string, JsonSchema> = {
         ["target"],
       ),
     ),
-    maxItems: CHILDREN_MAX,
+    maxItems: MAX_CHILDREN,
   }),
   schedule: described("For `Schedule`: a fault to start repeatedly.", schedule({}, KIND_NAMES)),
   statusCheck: described("For `StatusCheck`: an HTTP health check. If it fails, the experiment fails.", STATUS_CHECK),
@@ -198,7 +198,7 @@ const byName = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": 
 export const WORKFLOW: JsonSchema = object(
   {
     entry: described("The name of the template to run first.", NAME),
-    templates: described("The steps of the workflow.", { ...list(TEMPLATE), ...byName, minItems: 1, maxItems: TEMPLATES_MAX }),
+    templates: described("The steps of the workflow.", { ...list(TEMPLATE), ...byName, minItems: 1, maxItems: MAX_TEMPLATES }),
   },
   ["entry", "templates"],
   [

@@ -22,17 +22,17 @@ export interface StatusCheckCondition {
   lastTransitionTime: string;
 }
 
-export const initialStatus = (now_ms: number): StatusCheckStatus => ({ startTime: rfc3339(now_ms), count: 0, records: [], conditions: [] });
+export const initialStatus = (nowMs: number): StatusCheckStatus => ({ startTime: rfc3339(nowMs), count: 0, records: [], conditions: [] });
 
 export const isTrue = ({ conditions }: StatusCheckStatus, type: StatusCheckCondition["type"]): boolean =>
   conditions.some((condition) => condition.type === type && condition.status === "True");
 
 /** Returns when a check's duration expires (Unix time), or Infinity if it has none. */
-export const durationEnd_ms = ({ duration }: StatusCheckSpec, { startTime }: StatusCheckStatus): number =>
+export const durationEndMs = ({ duration }: StatusCheckSpec, { startTime }: StatusCheckStatus): number =>
   duration === undefined ? Number.POSITIVE_INFINITY : Date.parse(startTime) + durationToMs(duration);
 
 /** Returns when to check again (Unix time); undefined if the check is completed. */
-export function nextCheck_ms({ intervalSeconds }: StatusCheckSpec, status: StatusCheckStatus): number | undefined {
+export function nextCheckMs({ intervalSeconds }: StatusCheckSpec, status: StatusCheckStatus): number | undefined {
   if (isTrue(status, "Completed")) return undefined;
   const last = status.records.at(-1);
   return last ? Date.parse(last.startTime) + intervalSeconds * 1000 : Date.parse(status.startTime);
@@ -41,25 +41,25 @@ export function nextCheck_ms({ intervalSeconds }: StatusCheckSpec, status: Statu
 /**
  * Records the outcome of a check, or only evaluates the time if there is none. A status check completes when its duration expires, when it
  * reaches the failure threshold, or, if it is synchronous, when it reaches the success threshold.
- * @param started_ms when the check started (Unix time)
+ * @param startedMs when the check started (Unix time)
  */
 export function advance(
   spec: StatusCheckSpec,
   status: StatusCheckStatus,
-  check: { outcome: Outcome; started_ms: number } | undefined,
-  now_ms: number,
+  check: { outcome: Outcome; startedMs: number } | undefined,
+  nowMs: number,
 ): StatusCheckStatus {
-  const created = check ? [{ startTime: rfc3339(check.started_ms), outcome: check.outcome }] : [];
+  const created = check ? [{ startTime: rfc3339(check.startedMs), outcome: check.outcome }] : [];
   // The thresholds apply to the latest records, so keep at least that many.
   const kept = Math.max(spec.recordsHistoryLimit, spec.failureThreshold, spec.successThreshold);
   const records = [...status.records, ...created].slice(-kept);
   const hasConsecutive = (outcome: Outcome, threshold: number) =>
     records.length >= threshold && records.slice(-threshold).every((record) => record.outcome === outcome);
-  const expired = now_ms >= durationEnd_ms(spec, status);
+  const expired = nowMs >= durationEndMs(spec, status);
   const failed = hasConsecutive("Failure", spec.failureThreshold);
   const succeeded = hasConsecutive("Success", spec.successThreshold);
   const completed = expired || failed || (spec.mode === "Synchronous" && succeeded);
-  const now = rfc3339(now_ms);
+  const now = rfc3339(nowMs);
   const condition = (type: StatusCheckCondition["type"], holds: boolean, reason: string): StatusCheckCondition => {
     const before = findCondition(status.conditions, type);
     const value = holds ? "True" : "False";
@@ -68,7 +68,7 @@ export function advance(
       status: value,
       reason: holds ? reason : "",
       lastProbeTime: now,
-      lastTransitionTime: transitionTime(before, value, now_ms),
+      lastTransitionTime: transitionTime(before, value, nowMs),
     };
   };
   const why = expired ? "StatusCheckDurationExceed" : failed ? "StatusCheckFailureThresholdExceed" : "StatusCheckSuccessThresholdExceed";

@@ -59,9 +59,9 @@ export class ApiWatches {
   async check(): Promise<HistoryResult> {
     const etcd = this.etcd;
     assert(etcd, "start() was called");
-    const end_ms = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
+    const endMs = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
     await sleep(this.clock, RETRY_MS); // the last events may be in flight
-    while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < end_ms) await sleep(this.clock, POLL_INTERVAL_MS);
+    while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < endMs) await sleep(this.clock, POLL_INTERVAL_MS);
     this.stopped.abort();
     etcd.stop();
     await Promise.all(this.running);

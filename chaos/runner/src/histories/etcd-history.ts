@@ -15,7 +15,7 @@ import type { HistoryResult } from "../measure/verdict.ts";
 import type { LoadClient } from "../watch/loads.ts";
 import type { EtcdMembers } from "./etcd-members.ts";
 
-const WATCHERS_MAX = 3;
+const MAX_WATCHERS = 3;
 const RESPONSE_TIMEOUT_MS = 30_000;
 const WATCH_TIMEOUT_MS = 20_000;
 const CALL_TIMEOUT_MS = 2000;
@@ -47,7 +47,7 @@ export class EtcdHistory {
   async start(): Promise<void> {
     const first = await this.withRetries((member) => this.once({ kind: "get", key: this.prefix }, member));
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: first.revision! + 1, connect: this.members.connect };
-    for (let i = 0; i < Math.min(WATCHERS_MAX, this.members.count); i++) {
+    for (let i = 0; i < Math.min(MAX_WATCHERS, this.members.count); i++) {
       this.watchers.push(new EtcdWatcher(this.clock, this.recording, { ...range, name: `watch ${i + 1}`, first: i, log: this.log }));
     }
     this.watching = this.watchers.map((watcher) => watcher.run());
@@ -64,8 +64,8 @@ export class EtcdHistory {
       let client = this.members.connect(member);
       return {
         attempt: async (signal) => {
-          let input = chooser.choose(this.recording.now_ms());
-          while (onlyReads && input.kind !== "get") input = chooser.choose(this.recording.now_ms());
+          let input = chooser.choose(this.recording.nowMs());
+          while (onlyReads && input.kind !== "get") input = chooser.choose(this.recording.nowMs());
           try {
             const output = await this.recording.operate(name, input, () => this.call(client, input, signal));
             chooser.remember(input, output);
@@ -118,7 +118,7 @@ export class EtcdHistory {
 
   /** Retries on the members in round-robin order. @throws the last error on timeout */
   private withRetries(request: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
-    return retry(this.clock, { timeout_ms: RESPONSE_TIMEOUT_MS, interval_ms: RETRY_MS }, request);
+    return retry(this.clock, { timeoutMs: RESPONSE_TIMEOUT_MS, intervalMs: RETRY_MS }, request);
   }
 
   private async once(input: KvInput, member: number): Promise<KvOutput> {

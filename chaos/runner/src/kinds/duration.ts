@@ -2,7 +2,7 @@ import { parseDuration } from "@flotilla/base";
 
 /** Converts a Go duration that has passed schema validation to milliseconds. @throws Error if it is invalid */
 export function durationToMs(text: string): number {
-  const duration_ms = parseDuration(text);
-  if (duration_ms === undefined) throw new Error(`invalid duration "${text}"`);
-  return duration_ms;
+  const durationMs = parseDuration(text);
+  if (durationMs === undefined) throw new Error(`invalid duration "${text}"`);
+  return durationMs;
 }

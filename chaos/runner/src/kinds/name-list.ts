@@ -1,10 +1,10 @@
-const NAMES_MAX = 12;
+const MAX_NAMES = 12;
 const EXAMPLES = 3;
 
 /** Shortens a list for a message: ["a", "b", "c", "997 more"]. A zone may have a thousand nodes. */
 export const shortened = (names: readonly string[]): readonly string[] =>
-  names.length > NAMES_MAX ? [...names.slice(0, EXAMPLES), `${names.length - EXAMPLES} more`] : names;
+  names.length > MAX_NAMES ? [...names.slice(0, EXAMPLES), `${names.length - EXAMPLES} more`] : names;
 
 /** "a, b, c", or "a, b, c and 997 more" */
 export const nameList = (names: readonly string[]): string =>
-  names.length > NAMES_MAX ? `${names.slice(0, EXAMPLES).join(", ")} and ${shortened(names).at(-1)}` : names.join(", ");
+  names.length > MAX_NAMES ? `${names.slice(0, EXAMPLES).join(", ")} and ${shortened(names).at(-1)}` : names.join(", ");

@@ -71,7 +71,7 @@ const FIELDS: Record<string, (pod: Pod) => string | undefined> = {
 };
 
 /** The API server only accepts rules with a bounded cost, so lists with rules need a limit. */
-const EXPRESSIONS_MAX = 100;
+const MAX_EXPRESSIONS = 100;
 
 const SELECTOR = object({
   namespaces: described("The namespaces to search. Defaults to the namespace of the role, if one is named, or of the fault.", texts),
@@ -82,7 +82,7 @@ const SELECTOR = object({
   ),
   annotationSelectors: described("Annotations that a pod must have.", textMap),
   expressionSelectors: described("Label requirements, as in `matchExpressions`.", {
-    maxItems: EXPRESSIONS_MAX,
+    maxItems: MAX_EXPRESSIONS,
     ...list(
       object(
         {

@@ -15,16 +15,16 @@ const STANDARD_ERRORS = 2;
 export function omitOrdinaryFailures(series: Series, steadyMs: number, faultsEndedMs: number): Series {
   if (series.kind !== "workload") return series;
 
-  const baseline = series.samples.filter(({ end_ms }) => end_ms >= steadyMs && end_ms < steadyMs + BASELINE_MS);
+  const baseline = series.samples.filter(({ endMs }) => endMs >= steadyMs && endMs < steadyMs + BASELINE_MS);
   const knownErrors = new Set(baseline.filter(isFailure).map(classifyError));
   if (knownErrors.size === 0) return series;
 
   // Reads that succeed must not make up for writes that all fail.
   const ordinary = new Set(
     [isRead, (sample: Sample) => !isRead(sample)].flatMap((isOfKind) => {
-      const samples = series.samples.filter((sample) => sample.end_ms >= steadyMs && isOfKind(sample));
-      const during = samples.filter(({ start_ms }) => start_ms < faultsEndedMs);
-      const after = samples.filter(({ start_ms }) => start_ms >= faultsEndedMs);
+      const samples = series.samples.filter((sample) => sample.endMs >= steadyMs && isOfKind(sample));
+      const during = samples.filter(({ startMs }) => startMs < faultsEndedMs);
+      const after = samples.filter(({ startMs }) => startMs >= faultsEndedMs);
       return [during, after].flatMap((period) => findOrdinaryFailures(period, baseline.filter(isOfKind), knownErrors));
     }),
   );

@@ -36,8 +36,8 @@ export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
   const counted = all.filter((series) => countsIn(series, "before"));
   const needed = ({ kind, samples }: Series) => {
     if (kind !== "http") return samples.slice(-1);
-    const fromMs = (samples.at(-1)?.start_ms ?? 0) - STEADY_HTTP_MS;
-    const first = samples.findLastIndex(({ end_ms }) => end_ms <= fromMs);
+    const fromMs = (samples.at(-1)?.startMs ?? 0) - STEADY_HTTP_MS;
+    const first = samples.findLastIndex(({ endMs }) => endMs <= fromMs);
     return first < 0 ? [] : samples.slice(first);
   };
 
@@ -59,26 +59,26 @@ export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
  *   ----|----------------|----------------|-------------
  *    [--ok--]  [--fails--]   [--ok--]  [--ok--]  [--ok--]   only the last attempt decides
  *
- * @param pending_ms when the oldest request without a result began. One client of a load may hang while the others succeed
+ * @param pendingMs when the oldest request without a result began. One client of a load may hang while the others succeed
  */
 export function afterFaults(
   all: readonly Series[],
-  ended_ms: number,
-  deadline_ms: number,
-  now_ms: number,
-  pending_ms: number,
+  endedMs: number,
+  deadlineMs: number,
+  nowMs: number,
+  pendingMs: number,
 ): Finding[] | undefined {
   const counted = all.filter((series) => countsIn(series, "after"));
   const late = counted.flatMap((series) => {
     const last = series.samples.findLast(isFailure);
-    if (!last || last.start_ms < ended_ms || now_ms <= deadline_ms) return [];
-    return last === series.samples.at(-1) || last.end_ms > deadline_ms ? [failure(series, "still fails after the faults", last)] : [];
+    if (!last || last.startMs < endedMs || nowMs <= deadlineMs) return [];
+    return last === series.samples.at(-1) || last.endMs > deadlineMs ? [failure(series, "still fails after the faults", last)] : [];
   });
   if (late.length > 0) return late;
-  const quietSince_ms = Math.max(ended_ms, ...counted.map(({ samples }) => samples.findLast(isFailure)?.end_ms ?? ended_ms));
-  const proofFrom_ms = quietSince_ms + HOLD_MS;
-  const isProven = counted.every(({ samples }) => (samples.at(-1)?.start_ms ?? Number.NEGATIVE_INFINITY) >= proofFrom_ms);
-  return isProven && Math.min(now_ms, pending_ms) >= proofFrom_ms ? [] : undefined;
+  const quietSinceMs = Math.max(endedMs, ...counted.map(({ samples }) => samples.findLast(isFailure)?.endMs ?? endedMs));
+  const proofFromMs = quietSinceMs + HOLD_MS;
+  const isProven = counted.every(({ samples }) => (samples.at(-1)?.startMs ?? Number.NEGATIVE_INFINITY) >= proofFromMs);
+  return isProven && Math.min(nowMs, pendingMs) >= proofFromMs ? [] : undefined;
 }
 
 /** Reports the continuous probes that have failed since the steady state was reached. */
@@ -92,23 +92,23 @@ export function brokenContinuous(all: readonly Series[], window: Window): Findin
 }
 
 /** Reports the probes and loads that work again, but later than the limit for `recovery` allows. */
-export function recoveredLate(all: readonly Series[], injected_ms: number, limit_ms: number): Finding[] {
+export function recoveredLate(all: readonly Series[], injectedMs: number, limitMs: number): Finding[] {
   return all.flatMap((series) => {
     if (series.kind === "workload" || !countsIn(series, "after")) return [];
-    const took_ms = recovery(series.samples, injected_ms);
+    const tookMs = recovery(series.samples, injectedMs);
     const last = series.samples.findLast(isFailure);
-    if (!last || took_ms === undefined || took_ms <= limit_ms) return [];
-    return [failure(series, `needed ${format("recovery", took_ms)} to recover from`, last)];
+    if (!last || tookMs === undefined || tookMs <= limitMs) return [];
+    return [failure(series, `needed ${format("recovery", tookMs)} to recover from`, last)];
   });
 }
 
 /** Reports the continuous probes and the loads that made no attempt while the faults were active. */
-export function unobservedDuring(all: readonly Series[], injected_ms: number, ended_ms: number): Finding[] {
+export function unobservedDuring(all: readonly Series[], injectedMs: number, endedMs: number): Finding[] {
   return all.flatMap((series): Finding[] => {
     const isProbe = series.kind === "probe";
     if (isProbe && !isContinuous(series.phases)) return [];
     // An in-flight request is affected by a fault, but a probe may have read its data already.
-    const overlapsFault = ({ start_ms, end_ms }: Sample) => (isProbe ? start_ms : end_ms) >= injected_ms && start_ms < ended_ms;
+    const overlapsFault = ({ startMs, endMs }: Sample) => (isProbe ? startMs : endMs) >= injectedMs && startMs < endedMs;
     return series.samples.some(overlapsFault)
       ? []
       : [{ kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` }];

@@ -3,13 +3,13 @@ import { test } from "node:test";
 import { latencies } from "./latency.ts";
 import type { Sample } from "./samples.ts";
 
-const sample = (start_ms: number, took_ms: number, error?: string): Sample => ({ start_ms, end_ms: start_ms + took_ms, error });
+const sample = (startMs: number, tookMs: number, error?: string): Sample => ({ startMs, endMs: startMs + tookMs, error });
 
 test("the requests of all runs are aggregated, before and since the fault, also those that failed", () => {
   const before = Array.from({ length: 100 }, (_, i) => sample(i, i + 1));
   const run = (after: Sample[]) => ({
     steadyMs: 0,
-    injected_ms: 1000,
+    injectedMs: 1000,
     series: [{ name: "writes", kind: "write" as const, samples: [...before, ...after] }],
   });
   assert.deepEqual(latencies([run([sample(900, 300), sample(950, 5000, "no response")]), run([sample(1000, 100)])]), [
@@ -26,5 +26,5 @@ test("probes are excluded, and so are requests from before the steady state", ()
     { name: "nodes", kind: "probe" as const, samples: [sample(0, 1)] },
     { name: "reads", kind: "read" as const, samples: [sample(0, 1, "refused")] },
   ];
-  assert.deepEqual(latencies([{ steadyMs: 5, injected_ms: 10, series }]), [{ load: "reads" }]);
+  assert.deepEqual(latencies([{ steadyMs: 5, injectedMs: 10, series }]), [{ load: "reads" }]);
 });

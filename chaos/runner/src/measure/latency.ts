@@ -26,7 +26,7 @@ export function latencies(runs: readonly (Window & { series: readonly Series[] }
   return [...groupBy(loads, ({ series }) => seriesLabel(series))].map(([load, members]) => {
     const summarize = (isBefore: boolean) =>
       summarizeRequests(
-        members.flatMap(({ run, series }) => countedSamples(series, run).filter(({ end_ms }) => end_ms < run.injected_ms === isBefore)),
+        members.flatMap(({ run, series }) => countedSamples(series, run).filter(({ endMs }) => endMs < run.injectedMs === isBefore)),
       );
     const before = summarize(true);
     const after = summarize(false);
@@ -39,7 +39,7 @@ export function summarizeRequests(samples: readonly Sample[]): Percentiles | und
   if (samples.length === 0) return undefined;
 
   const microseconds = createHistogram({ figures: 3 });
-  for (const { start_ms, end_ms } of samples) microseconds.record(Math.max(1, Math.round((end_ms - start_ms) * 1000)));
+  for (const { startMs, endMs } of samples) microseconds.record(Math.max(1, Math.round((endMs - startMs) * 1000)));
 
   const at = (percentile: number) => Number((microseconds.percentile(percentile) / 1000).toPrecision(3));
   return { count: samples.length, failed: samples.filter(isFailure).length, p50: at(50), p90: at(90), p95: at(95), p99: at(99) };

@@ -7,24 +7,24 @@ import { evaluateRun, overall, type RunResult } from "./verdict.ts";
 
 /** Samples that end every 100 ms. They fail between `from` and `to`. */
 const samples = (from: number, to: number, end = 5000): Sample[] =>
-  Array.from({ length: end / 100 }, (_, i) => (i + 1) * 100).map((end_ms) => {
-    return { start_ms: end_ms - 50, end_ms, error: end_ms > from && end_ms <= to ? "refused" : undefined };
+  Array.from({ length: end / 100 }, (_, i) => (i + 1) * 100).map((endMs) => {
+    return { startMs: endMs - 50, endMs, error: endMs > from && endMs <= to ? "refused" : undefined };
   });
 
 const observed: Observations = {
   steadyMs: 0,
-  injected_ms: 1000,
-  end_ms: 5000,
+  injectedMs: 1000,
+  endMs: 5000,
   series: [
     { name: "writes", kind: "write", samples: samples(1000, 1800) },
     { name: "nodes", kind: "probe", samples: samples(2000, 3000) },
   ],
-  oldest_ms: undefined,
-  elections: [{ component: "etcd", hit_ms: 1000, elected_ms: 1230 }],
-  rescheduled_ms: undefined,
-  detected_ms: undefined,
-  unlisted_ms: undefined,
-  waited_ms: {},
+  oldestMs: undefined,
+  elections: [{ component: "etcd", hitMs: 1000, electedMs: 1230 }],
+  rescheduledMs: undefined,
+  detectedMs: undefined,
+  unlistedMs: undefined,
+  waitedMs: {},
 };
 
 test("metrics are measured from the time of injection", () => {
@@ -33,7 +33,7 @@ test("metrics are measured from the time of injection", () => {
 });
 
 test("what never happened is infinite, and what doesn't apply is missing", () => {
-  const never = measure({ ...observed, elections: [{ component: "etcd", hit_ms: 1000, elected_ms: "never" }], rescheduled_ms: "never" });
+  const never = measure({ ...observed, elections: [{ component: "etcd", hitMs: 1000, electedMs: "never" }], rescheduledMs: "never" });
   assert.equal(never.election, Number.POSITIVE_INFINITY);
   assert.equal(never.rescheduling, Number.POSITIVE_INFINITY);
   assert.equal(recovery(samples(4000, 9999), 1000), undefined);
@@ -46,11 +46,11 @@ test("a gap also counts if it lasts until the end", () => {
 
 /** Requests of one client after another. Each letter is one that takes 100 ms: + succeeds, - fails; 5 is one that takes 500 ms. */
 function requests(text: string): Sample[] {
-  let end_ms = 0;
+  let endMs = 0;
   return [...text].map((letter) => {
-    const start_ms = end_ms;
-    end_ms += letter === "5" ? 500 : 100;
-    return { start_ms, end_ms, error: letter === "-" ? "refused" : undefined };
+    const startMs = endMs;
+    endMs += letter === "5" ? 500 : 100;
+    return { startMs, endMs, error: letter === "-" ? "refused" : undefined };
   });
 }
 
@@ -72,15 +72,15 @@ test("a request that was in flight at injection may be the delayed one", () => {
 const run: RunResult = {
   seed: 1,
   metrics: { ...measure(observed), ...measureRequests(observed, {}).metrics },
-  proofs: [{ what: "etcd-cp1", effect: "killed", tookEffect: true, delay_ms: 90 }],
+  proofs: [{ what: "etcd-cp1", effect: "killed", tookEffect: true, delayMs: 90 }],
   lostWrites: [],
   findings: [],
-  waited_ms: {},
+  waitedMs: {},
   stuck: [],
   histories: [],
   workloads: [],
   aborted: undefined,
-  load: { cores: 2, perCore: 0.5, peakPerCore: 6, late_ms: 12, isBusy: false },
+  load: { cores: 2, perCore: 0.5, peakPerCore: 6, lateMs: 12, isBusy: false },
 };
 const expect = { recovery: "1m" };
 
@@ -142,7 +142,7 @@ test("a watch that skips an event fails the run, and a complete one passes", () 
 });
 
 test("on a busy host, slowness is inconclusive, but incorrect data still fails", () => {
-  const busy = { ...run, load: { cores: 2, perCore: 12, peakPerCore: 20, late_ms: 480, isBusy: true } };
+  const busy = { ...run, load: { cores: 2, perCore: 12, peakPerCore: 20, lateMs: 480, isBusy: true } };
   const limits = { ...expect, election: "200ms" };
   assert.deepEqual(evaluateRun(busy, limits), {
     verdict: "inconclusive",
@@ -166,7 +166,7 @@ test("a limit that pods have exceeded names them", () => {
 
 test("a run is inconclusive if the fault had no effect, or a limit has no measurement", () => {
   assert.equal(
-    evaluateRun({ ...run, proofs: [{ what: "cp1", effect: "0 packets lost", tookEffect: false, delay_ms: 90 }] }, expect).verdict,
+    evaluateRun({ ...run, proofs: [{ what: "cp1", effect: "0 packets lost", tookEffect: false, delayMs: 90 }] }, expect).verdict,
     "inconclusive",
   );
   assert.match(evaluateRun(run, { ...expect, rescheduling: "1m" }).reasons[0]!, /"rescheduling"/);

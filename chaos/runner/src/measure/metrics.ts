@@ -6,22 +6,22 @@ import { countedSamples, describeRequests, firstGood, longestGap, recovery, type
 /** All observations of one run. Times are on the monotonic clock. */
 export interface Observations extends Window {
   /** When the run was over. */
-  end_ms: number;
+  endMs: number;
   /** When the last fault ended; undefined if the run was aborted. */
   faultsEndedMs?: number | undefined;
   series: readonly Series[];
   /** The maximum staleness of a read from an API server's cache; undefined if there were no such reads. */
-  oldest_ms: number | undefined;
+  oldestMs: number | undefined;
   /** One for each leader that was hit. */
-  elections: readonly { component: string; hit_ms: number; elected_ms: number | "never" }[];
+  elections: readonly { component: string; hitMs: number; electedMs: number | "never" }[];
   /** When Kubernetes detected the node failure; undefined if no node failed, or not for long enough. */
-  detected_ms: number | "never" | undefined;
+  detectedMs: number | "never" | undefined;
   /** When no lost pod was a ready endpoint any more. */
-  unlisted_ms: number | "never" | undefined;
+  unlistedMs: number | "never" | undefined;
   /** When all deleted or lost pods had a ready replacement; undefined if no affected pod has a controller that replaces it. */
-  rescheduled_ms: number | "never" | undefined;
+  rescheduledMs: number | "never" | undefined;
   /** For what hadn't happened yet when its fault was healed: how long it had been awaited. */
-  waited_ms: { detection?: number; endpoints?: number; election?: number };
+  waitedMs: { detection?: number; endpoints?: number; election?: number };
 }
 
 /** What is measured in each run. Times are in milliseconds since the fault took effect, unless noted otherwise. */
@@ -90,7 +90,7 @@ export const isDuration = (name: MetricName): boolean => !["failedRequests", "er
 
 /** Measures the times since the first fault. A metric is missing if it doesn't apply, and Infinity if what it waits for never happened. */
 export function measure(observations: Observations): Metrics {
-  const { injected_ms, series } = observations;
+  const { injectedMs, series } = observations;
   const of = (...kinds: Series["kind"][]) => series.filter(({ kind }) => kinds.includes(kind));
   const worst = (values: (number | undefined)[]) =>
     values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
@@ -99,21 +99,21 @@ export function measure(observations: Observations): Metrics {
     .filter(({ phases }) => !phases?.every((phase) => phase === "before"));
 
   const all: { [K in MetricName]?: number | undefined } = {
-    detection: observations.detected_ms && since(injected_ms, observations.detected_ms),
-    endpoints: observations.unlisted_ms && since(injected_ms, observations.unlisted_ms),
-    election: worst(observations.elections.map(({ hit_ms, elected_ms }) => since(hit_ms, elected_ms))),
-    firstWrite: worst(of("write").map(({ samples }) => firstGood(samples, injected_ms))),
-    firstGoodRequest: worst(of("http").map((each) => measureHttpOutage(each, injected_ms))),
-    rescheduling: observations.rescheduled_ms && since(injected_ms, observations.rescheduled_ms),
-    recovery: worst(recovering.map(({ samples }) => recovery(samples, injected_ms))),
-    staleness: observations.oldest_ms,
+    detection: observations.detectedMs && since(injectedMs, observations.detectedMs),
+    endpoints: observations.unlistedMs && since(injectedMs, observations.unlistedMs),
+    election: worst(observations.elections.map(({ hitMs, electedMs }) => since(hitMs, electedMs))),
+    firstWrite: worst(of("write").map(({ samples }) => firstGood(samples, injectedMs))),
+    firstGoodRequest: worst(of("http").map((each) => measureHttpOutage(each, injectedMs))),
+    rescheduling: observations.rescheduledMs && since(injectedMs, observations.rescheduledMs),
+    recovery: worst(recovering.map(({ samples }) => recovery(samples, injectedMs))),
+    staleness: observations.oldestMs,
   };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
 }
 
 /** While one pod of a Service is down, most requests succeed. So the outage lasts until the last request that fails has been sent. */
 function measureHttpOutage({ samples }: Series, injectedMs: number): number | undefined {
-  const asSent = samples.toSorted((a, b) => a.start_ms - b.start_ms);
+  const asSent = samples.toSorted((a, b) => a.startMs - b.startMs);
   const outageMs = recovery(asSent, injectedMs);
   return outageMs === 0 ? firstGood(samples, injectedMs) : outageMs;
 }
@@ -126,10 +126,10 @@ export interface RequestMetrics {
 
 /** Measures the requests since the steady state, also if no fault followed. Latencies are only included if `limits` has them. */
 export function measureRequests(observations: Observations, limits: { [K in MetricName]?: unknown }): RequestMetrics {
-  const { steadyMs, end_ms } = observations;
+  const { steadyMs, endMs } = observations;
   const result: RequestMetrics = { metrics: {}, sources: {} };
   const loads = observations.series.filter(({ kind }) => kind !== "probe");
-  if (loads.length === 0 || steadyMs >= end_ms) return result;
+  if (loads.length === 0 || steadyMs >= endMs) return result;
 
   const keepWorst = (name: MetricName, value: number, source: string) => {
     if (value <= (result.metrics[name] ?? -1)) return;
@@ -140,7 +140,7 @@ export function measureRequests(observations: Observations, limits: { [K in Metr
   const failures: { failed: number; text: string }[] = [];
   for (const series of loads) {
     const requests = describeRequests(series);
-    keepWorst("longestGap", longestGap(series.samples, steadyMs, end_ms), requests);
+    keepWorst("longestGap", longestGap(series.samples, steadyMs, endMs), requests);
 
     const summary = summarizeRequests(countedSamples(series, observations));
     if (!summary) continue;
@@ -159,4 +159,4 @@ export function measureRequests(observations: Observations, limits: { [K in Metr
   return result;
 }
 
-const since = (start_ms: number, end_ms: number | "never"): number => (end_ms === "never" ? Number.POSITIVE_INFINITY : end_ms - start_ms);
+const since = (startMs: number, endMs: number | "never"): number => (endMs === "never" ? Number.POSITIVE_INFINITY : endMs - startMs);

@@ -2,8 +2,8 @@ import type { Connections, Phase } from "../experiment/types.ts";
 
 /** One request of a load, or one check of a probe. Times are on the monotonic clock. */
 export interface Sample {
-  start_ms: number;
-  end_ms: number;
+  startMs: number;
+  endMs: number;
   /** The name of a workload's operation, such as "read". */
   operation?: string;
   /** Why it failed; undefined if it worked. */
@@ -28,7 +28,7 @@ export interface Window {
   /** When the steady state was reached. */
   steadyMs: number;
   /** When the first fault took effect. */
-  injected_ms: number;
+  injectedMs: number;
 }
 
 export const isFailure = ({ error }: Sample): boolean => error !== undefined;
@@ -51,19 +51,19 @@ export function describeRequests({ kind, name, connections }: Omit<Series, "samp
 }
 
 /** The attempts that began in the steady state or later, or that a fault may have hit. */
-export const countedSamples = ({ samples }: Series, { steadyMs, injected_ms }: Window): Sample[] =>
-  samples.filter(({ start_ms, end_ms }) => start_ms >= steadyMs || (end_ms >= injected_ms && steadyMs < injected_ms));
+export const countedSamples = ({ samples }: Series, { steadyMs, injectedMs }: Window): Sample[] =>
+  samples.filter(({ startMs, endMs }) => startMs >= steadyMs || (endMs >= injectedMs && steadyMs < injectedMs));
 
-/** The longest time without a success between `from_ms` and `to_ms`. */
-export function longestGap(samples: readonly Sample[], from_ms: number, to_ms: number): number {
-  const successes = samples.filter(({ error, end_ms }) => !error && end_ms >= from_ms && end_ms <= to_ms).map(({ end_ms }) => end_ms);
-  let longest_ms = 0;
-  let last_ms = from_ms;
-  for (const at_ms of [...successes, to_ms]) {
-    longest_ms = Math.max(longest_ms, at_ms - last_ms);
-    last_ms = at_ms;
+/** The longest time without a success between `fromMs` and `toMs`. */
+export function longestGap(samples: readonly Sample[], fromMs: number, toMs: number): number {
+  const successes = samples.filter(({ error, endMs }) => !error && endMs >= fromMs && endMs <= toMs).map(({ endMs }) => endMs);
+  let longestMs = 0;
+  let lastMs = fromMs;
+  for (const atMs of [...successes, toMs]) {
+    longestMs = Math.max(longestMs, atMs - lastMs);
+    lastMs = atMs;
   }
-  return longest_ms;
+  return longestMs;
 }
 
 /**
@@ -71,42 +71,42 @@ export function longestGap(samples: readonly Sample[], from_ms: number, to_ms: n
  * failed. The first requests after the fault don't count by themselves, because it may not have had its effect yet. If none failed,
  * they may have had to wait. The result is 0 if they didn't, and undefined if the outage never ended.
  */
-export function firstGood(samples: readonly Sample[], injected_ms: number): number | undefined {
-  const after = samples.filter(({ end_ms }) => end_ms >= injected_ms);
-  const outages: { length_ms: number; end_ms: number | undefined }[] = [];
-  let success_ms = injected_ms;
+export function firstGood(samples: readonly Sample[], injectedMs: number): number | undefined {
+  const after = samples.filter(({ endMs }) => endMs >= injectedMs);
+  const outages: { lengthMs: number; endMs: number | undefined }[] = [];
+  let successMs = injectedMs;
   let hasFailed = false;
-  for (const { error, end_ms } of after) {
+  for (const { error, endMs } of after) {
     if (error === undefined) {
-      if (hasFailed) outages.push({ length_ms: end_ms - success_ms, end_ms });
-      success_ms = end_ms;
+      if (hasFailed) outages.push({ lengthMs: endMs - successMs, endMs });
+      successMs = endMs;
     }
     hasFailed = error !== undefined;
   }
   const last = after.at(-1);
-  if (hasFailed && last) outages.push({ length_ms: last.end_ms - success_ms, end_ms: undefined });
-  const [worst] = outages.sort((a, b) => b.length_ms - a.length_ms);
-  return worst ? worst.end_ms && worst.end_ms - injected_ms : firstWait(samples, injected_ms);
+  if (hasFailed && last) outages.push({ lengthMs: last.endMs - successMs, endMs: undefined });
+  const [worst] = outages.sort((a, b) => b.lengthMs - a.lengthMs);
+  return worst ? worst.endMs && worst.endMs - injectedMs : firstWait(samples, injectedMs);
 }
 
 /** How long after a fault the first request that began after it succeeded; 0 if requests took as long before. */
-function firstWait(samples: readonly Sample[], injected_ms: number): number | undefined {
-  const first = samples.find(({ start_ms }) => start_ms >= injected_ms);
+function firstWait(samples: readonly Sample[], injectedMs: number): number | undefined {
+  const first = samples.find(({ startMs }) => startMs >= injectedMs);
   if (!first) return undefined;
   // A request that was in flight at injection may have been the delayed one.
-  const slowest = (from_ms: number, to_ms: number) =>
-    samples.reduce((max, { start_ms, end_ms }) => (end_ms >= from_ms && end_ms <= to_ms ? Math.max(max, end_ms - start_ms) : max), 0);
-  return slowest(injected_ms, first.end_ms) > slowest(0, injected_ms) ? first.end_ms - injected_ms : 0;
+  const slowest = (fromMs: number, toMs: number) =>
+    samples.reduce((max, { startMs, endMs }) => (endMs >= fromMs && endMs <= toMs ? Math.max(max, endMs - startMs) : max), 0);
+  return slowest(injectedMs, first.endMs) > slowest(0, injectedMs) ? first.endMs - injectedMs : 0;
 }
 
 /**
- * The time from `since_ms` until a probe recovered: the end of the first success after its last failure. 0 if it never failed, undefined if
+ * The time from `sinceMs` until a probe recovered: the end of the first success after its last failure. 0 if it never failed, undefined if
  * it still fails.
  */
-export function recovery(samples: readonly Sample[], since_ms: number): number | undefined {
-  const after = samples.filter(({ end_ms }) => end_ms >= since_ms);
+export function recovery(samples: readonly Sample[], sinceMs: number): number | undefined {
+  const after = samples.filter(({ endMs }) => endMs >= sinceMs);
   const lastFailure = after.findLastIndex(({ error }) => error !== undefined);
   if (lastFailure < 0) return 0;
   const success = after[lastFailure + 1];
-  return success && success.end_ms - since_ms;
+  return success && success.endMs - sinceMs;
 }

@@ -36,9 +36,9 @@ export interface Proof {
   /** Whether the fault took effect. The name is part of the JSON report. */
   tookEffect: boolean;
   /** How long after the start of the step the target was hit. */
-  delay_ms: number;
+  delayMs: number;
   /** How long it took to heal the fault; undefined for a one-shot fault. */
-  heal_ms?: number;
+  healMs?: number;
 }
 
 /** A problem that prevents a run from passing. */
@@ -67,7 +67,7 @@ export interface RunResult {
   lostWrites: string[];
   /** What probes, loads and the steps of the workflow have found. */
   findings: Finding[];
-  waited_ms: Observations["waited_ms"];
+  waitedMs: Observations["waitedMs"];
   /** Pods that should have replaced lost ones and weren't ready in the end. */
   stuck: string[];
   histories: HistoryResult[];
@@ -156,11 +156,11 @@ export function limits(expect: Expectations): [MetricName, number][] {
 /** The lowest value that a metric may have. */
 export const minimumOf = (expect: Expectations, name: MetricName): number => (name === "evictionRate" && expect.evictionRate?.min) || 0;
 
-function exceeded({ metrics, sources, stuck, waited_ms }: RunResult, expect: Expectations): string[] {
+function exceeded({ metrics, sources, stuck, waitedMs }: RunResult, expect: Expectations): string[] {
   // Without a limit of their own, lost pods must be replaced by the end of the run.
   const isStuck = expect.rescheduling === undefined && metrics.rescheduling === Number.POSITIVE_INFINITY && stuck.length > 0;
   const overLimit = limits(expect).flatMap(([name, limit]) => {
-    const waited = (waited_ms as Metrics)[name] ?? 0;
+    const waited = (waitedMs as Metrics)[name] ?? 0;
     if (waited > limit)
       return [`${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`];
     const value = metrics[name];

@@ -20,7 +20,7 @@ import { GROUP } from "./types.ts";
 const NAME = "authorization.chaos-mesh.org";
 
 /** A policy's cost budget allows 28 authorization checks and an expression's allows two, so each permission has its own validation. */
-const PERMISSIONS_MAX = 20;
+const MAX_PERMISSIONS = 20;
 
 const propertiesOf = (schema: JsonSchema | undefined) => (schema?.["properties"] ?? {}) as Record<string, JsonSchema>;
 
@@ -98,11 +98,11 @@ export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
     variables: Object.entries(VARIABLES).map(([name, expression]) => ({ name, expression })),
     validations: [
       {
-        expression: `size(variables.needed) <= ${PERMISSIONS_MAX}`,
+        expression: `size(variables.needed) <= ${MAX_PERMISSIONS}`,
         reason: "Forbidden",
-        message: `the object needs more than ${PERMISSIONS_MAX} separate permissions; split it, or get cluster-wide ones for ${GROUP}`,
+        message: `the object needs more than ${MAX_PERMISSIONS} separate permissions; split it, or get cluster-wide ones for ${GROUP}`,
       },
-      ...Array.from({ length: PERMISSIONS_MAX }, (_, index) => validationOf(index)),
+      ...Array.from({ length: MAX_PERMISSIONS }, (_, index) => validationOf(index)),
     ],
   },
 };

@@ -146,8 +146,8 @@ export class FaultController {
       return undefined;
     }
     const isUnfinished = desired.phase === "Run" ? isPending : ({ phase }: TargetRecord) => phase === "Injected";
-    if (!isInstant && after?.some(isUnfinished)) return { requeueAfter_ms: RETRY_MS };
-    return desired.phase === "Run" && desired.end_ms !== undefined ? { requeueAfter_ms: desired.end_ms - clock.now() } : undefined;
+    if (!isInstant && after?.some(isUnfinished)) return { requeueAfterMs: RETRY_MS };
+    return desired.phase === "Run" && desired.endMs !== undefined ? { requeueAfterMs: desired.endMs - clock.now() } : undefined;
   }
 
   /** Selects the targets on the first call, and looks up the same ones afterward. */

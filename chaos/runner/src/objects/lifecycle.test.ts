@@ -11,7 +11,7 @@ const object = (metadata: object = {}, spec: object = {}): Stored<ChaosObject> =
 
 test("a fault lasts for its duration, counted from its creation, or until it is deleted", () => {
   const minute = object({}, { duration: "1m" });
-  assert.deepEqual(desiredState(minute, false, CREATED_MS + 59_000), { phase: "Run", end_ms: CREATED_MS + 60_000 });
+  assert.deepEqual(desiredState(minute, false, CREATED_MS + 59_000), { phase: "Run", endMs: CREATED_MS + 60_000 });
   assert.deepEqual(desiredState(minute, false, CREATED_MS + 60_000), { phase: "Stop", why: "over" });
   assert.deepEqual(desiredState(object(), false, CREATED_MS + 1e9), { phase: "Run" });
   assert.deepEqual(desiredState(object({ deletionTimestamp: "now" }), false, CREATED_MS), { phase: "Stop", why: "deleted" });

@@ -8,22 +8,22 @@ import { type ChaosCondition, type ChaosObject, type ChaosStatus, PAUSE, type Ta
 export const FINALIZER = "chaos-mesh/records";
 /** If a fault can't be healed, its object can't be deleted. This annotation with the value "forced" allows it. */
 const CLEAN_FINALIZER = "chaos-mesh.chaos-mesh.org/cleanFinalizer";
-const EVENTS_MAX = 100;
+const MAX_EVENTS = 100;
 
 /** Whether a fault should be active now, and when it expires. */
-export type DesiredState = { phase: "Run"; end_ms?: number } | { phase: "Stop"; why: "deleted" | "paused" | "over" };
+export type DesiredState = { phase: "Run"; endMs?: number } | { phase: "Stop"; why: "deleted" | "paused" | "over" };
 
 /**
  * Computes an object's desired state. A duration counts from the object's creation, and pausing doesn't extend it.
- * @param now_ms Unix time
+ * @param nowMs Unix time
  */
-export function desiredState({ metadata, spec }: Stored<ChaosObject>, isInstant: boolean, now_ms: number): DesiredState {
+export function desiredState({ metadata, spec }: Stored<ChaosObject>, isInstant: boolean, nowMs: number): DesiredState {
   if (metadata.deletionTimestamp) return { phase: "Stop", why: "deleted" };
   if (isInstant) return { phase: "Run" };
-  const end_ms = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp) + durationToMs(spec.duration);
-  if (end_ms !== undefined && now_ms >= end_ms) return { phase: "Stop", why: "over" };
+  const endMs = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp) + durationToMs(spec.duration);
+  if (endMs !== undefined && nowMs >= endMs) return { phase: "Stop", why: "over" };
   if (isPaused({ metadata })) return { phase: "Stop", why: "paused" };
-  return end_ms === undefined ? { phase: "Run" } : { phase: "Run", end_ms };
+  return endMs === undefined ? { phase: "Run" } : { phase: "Run", endMs };
 }
 
 export const isPaused = ({ metadata }: Pick<ChaosObject, "metadata">): boolean => metadata.annotations?.[PAUSE] === "true";
@@ -49,13 +49,13 @@ export function recorded(
   operation: "Apply" | "Recover",
   message: string,
   failed: boolean,
-  now_ms: number,
+  nowMs: number,
 ): TargetRecord {
   const last = record.events.at(-1);
   // Each status change triggers an immediate retry, so a repeated failure is only recorded once, to avoid a hot loop.
   if (failed && last?.type === "Failed" && last.operation === operation && last.message === message) return record;
-  const event = { type: failed ? "Failed" : "Succeeded", operation, message, timestamp: rfc3339(now_ms) } as const;
-  const events = [...record.events, event].slice(-EVENTS_MAX);
+  const event = { type: failed ? "Failed" : "Succeeded", operation, message, timestamp: rfc3339(nowMs) } as const;
+  const events = [...record.events, event].slice(-MAX_EVENTS);
   if (failed) return { ...record, events };
   return operation === "Apply"
     ? { ...record, events, phase: "Injected", injectedCount: record.injectedCount + 1 }

@@ -12,7 +12,7 @@ export interface Result {
 }
 
 /** With fewer runs, the spread is no estimate of the noise. */
-const RUNS_MIN = 3;
+const MIN_RUNS = 3;
 
 /**
  * Compares what two reports have measured. A difference counts only if all runs of one are above all runs of the other.
@@ -41,7 +41,7 @@ export const valuesOf = ({ runs }: Result, name: keyof Metrics): number[] =>
 
 /** Describes how much slower or faster the second is, and whether the difference exceeds the noise. */
 export function compareMetric(a: readonly number[], b: readonly number[]): { text: string; isReal: boolean } {
-  if (a.length < RUNS_MIN || b.length < RUNS_MIN) return { text: `too few runs to tell (use --runs ${RUNS_MIN} or more)`, isReal: false };
+  if (a.length < MIN_RUNS || b.length < MIN_RUNS) return { text: `too few runs to tell (use --runs ${MIN_RUNS} or more)`, isReal: false };
   const [low, high] = Math.max(...a) < Math.min(...b) ? [a, b] : [b, a];
   if (Math.max(...low) >= Math.min(...high)) return { text: "no difference beyond the noise", isReal: false };
   const ratio = median(high) / median(low);

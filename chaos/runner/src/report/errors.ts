@@ -4,14 +4,14 @@ import type { Run } from "../run/run-once.ts";
 import { escapeXml as e } from "./escape.ts";
 import { seconds } from "./page.ts";
 
-const ROWS_MAX = 8;
-const ERROR_LENGTH_MAX = 300;
+const MAX_ROWS = 8;
+const MAX_ERROR_LENGTH = 300;
 
 /** Why the requests of loads and workloads failed, the most frequent reason first. */
-export function errorsHtml({ observations: { series, injected_ms, steadyMs }, redact }: Run): string {
+export function errorsHtml({ observations: { series, injectedMs, steadyMs }, redact }: Run): string {
   const groups = series.flatMap((each) => {
     // If the steady state was never reached, the earlier errors say why.
-    const counted = countedSamples(each, { steadyMs, injected_ms });
+    const counted = countedSamples(each, { steadyMs, injectedMs });
     const samples = counted.length > 0 ? counted : each.samples;
     const name = seriesLabel(each);
     const failures = each.kind === "probe" ? [] : samples.filter(isFailure);
@@ -20,10 +20,10 @@ export function errorsHtml({ observations: { series, injected_ms, steadyMs }, re
   });
   const rows = groups
     .sort((a, b) => b.members.length - a.members.length)
-    .slice(0, ROWS_MAX)
+    .slice(0, MAX_ROWS)
     .map(({ name, members }) => {
-      const times = new Set([members[0], members.at(-1)].flatMap((sample) => (sample ? seconds(sample.end_ms - injected_ms, 1) : [])));
-      const error = redact(members[0]?.error ?? "").slice(0, ERROR_LENGTH_MAX);
+      const times = new Set([members[0], members.at(-1)].flatMap((sample) => (sample ? seconds(sample.endMs - injectedMs, 1) : [])));
+      const error = redact(members[0]?.error ?? "").slice(0, MAX_ERROR_LENGTH);
       return `<tr><td>${members.length}</td><td>${[...times].join(" to ")}</td><td>${e(name)}: ${e(error.toWellFormed())}</td></tr>`;
     });
   if (rows.length === 0) return "";

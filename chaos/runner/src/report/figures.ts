@@ -7,7 +7,7 @@ export interface Figure {
   name: MetricName;
   label: string;
   limit: string;
-  limit_ms?: number;
+  limitMs?: number;
   median: string;
   /** The lowest and the highest value, or "" if there is only one. */
   spread: string;
@@ -33,7 +33,7 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
       name,
       label: METRICS[name],
       limit: typeof written === "object" ? `${minimum} to ${format(name, written.max)}` : String(written),
-      ...(limit === undefined ? {} : { limit_ms: limit }),
+      ...(limit === undefined ? {} : { limitMs: limit }),
       median: format(name, median(values)),
       spread: low === high ? "" : `${low} – ${high}`,
       runs: texts,

@@ -7,7 +7,7 @@ import { sentenceClass } from "./page.ts";
 import type { Story } from "./story.ts";
 
 const HEADLINE_LENGTH_LONG = 130;
-const CARDS_MAX = 4;
+const MAX_CARDS = 4;
 /** In the order of their importance. */
 const KEY_METRICS: readonly MetricName[] = [
   "dataLoss",
@@ -51,7 +51,7 @@ export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: 
         !kept || (!isRedundant(name) && (values.some(Boolean) || name === "dataLoss" || name === "failedRequests")),
     )
     .sort((a, b) => Number(a.kept) - Number(b.kept) || rank(a.name) - rank(b.name))
-    .slice(0, CARDS_MAX - writes.length)
+    .slice(0, MAX_CARDS - writes.length)
     .map(({ name, label, median, limit, kept, values }) => {
       const note = [values.length > 1 ? "median" : [], limit ? `limit ${limit}` : []].flat().join(", ");
       const isNone = name === "dataLoss" && workloads.every(({ lostWindow }) => !lostWindow);

@@ -29,13 +29,13 @@ export function historySection(histories: readonly HistoryResult[]): string {
 
 /** Draws each operation from request to response. Only their order matters, so the points are evenly spaced. */
 function historyChart({ operations }: ShortHistory): string {
-  const times = [...new Set(operations.flatMap(({ call_ms, return_ms }) => [call_ms, return_ms ?? []].flat()))].sort((a, b) => a - b);
-  const position = (at_ms: number) => (100 * times.indexOf(at_ms)) / Math.max(1, times.length - 1);
-  const rows = operations.map(({ client, call_ms, return_ms, text, stuck }) => {
-    const from = position(call_ms);
-    const width = Math.max(1, (return_ms === undefined ? 100 : position(return_ms)) - from);
-    const title = return_ms === undefined ? "no response" : `${(return_ms - call_ms).toFixed(1)} ms`;
-    const style = stuck ? " stuck" : return_ms === undefined ? " open" : "";
+  const times = [...new Set(operations.flatMap(({ callMs, returnMs }) => [callMs, returnMs ?? []].flat()))].sort((a, b) => a - b);
+  const position = (atMs: number) => (100 * times.indexOf(atMs)) / Math.max(1, times.length - 1);
+  const rows = operations.map(({ client, callMs, returnMs, text, stuck }) => {
+    const from = position(callMs);
+    const width = Math.max(1, (returnMs === undefined ? 100 : position(returnMs)) - from);
+    const title = returnMs === undefined ? "no response" : `${(returnMs - callMs).toFixed(1)} ms`;
+    const style = stuck ? " stuck" : returnMs === undefined ? " open" : "";
     return `<div class="row${style}"><span>${e(client)}</span><div class="track"><i style="left:${from.toFixed(1)}%;width:${width.toFixed(1)}%" title="${title}"></i></div><span>${e(text)}</span></div>`;
   });
   return `<div class="ops">${rows.join("")}</div>

@@ -11,11 +11,11 @@ import { milestones } from "./milestones.ts";
 import { strip, TimeAxis } from "./shapes.ts";
 import { summary } from "./text.ts";
 
-const samples = [100, 200, 300].map((end_ms) => ({ start_ms: end_ms - 10, end_ms, error: end_ms === 200 ? "refused" : undefined }));
+const samples = [100, 200, 300].map((endMs) => ({ startMs: endMs - 10, endMs, error: endMs === 200 ? "refused" : undefined }));
 const shortest = {
   operations: [
-    { client: "c1", call_ms: 1, return_ms: 2, text: "put x=1 -> done", stuck: false },
-    { client: "c2", call_ms: 3, return_ms: 4, text: "get x -> nothing", stuck: true },
+    { client: "c1", callMs: 1, returnMs: 2, text: "put x=1 -> done", stuck: false },
+    { client: "c2", callMs: 3, returnMs: 4, text: "get x -> nothing", stuck: true },
   ],
 };
 
@@ -29,21 +29,21 @@ const outcome = {
     {
       seed: 7,
       metrics: { election: 250, recovery: Number.POSITIVE_INFINITY, failedRequests: 1 },
-      proofs: [{ what: "etcd-cp1", effect: "killed etcd-cp1 (pid 5)", tookEffect: true, delay_ms: 90 }],
+      proofs: [{ what: "etcd-cp1", effect: "killed etcd-cp1 (pid 5)", tookEffect: true, delayMs: 90 }],
       lostWrites: [],
       findings: [],
       stuck: [],
       workloads: [],
-      load: { cores: 2, perCore: 0.5, peakPerCore: 3, late_ms: 4, isBusy: false },
+      load: { cores: 2, perCore: 0.5, peakPerCore: 3, lateMs: 4, isBusy: false },
       histories: [{ name: "etcd", operations: 2, events: 1, violations: ["x: no order\nmore"], watches: [], shortest }],
       aborted: undefined,
-      events: [{ at_ms: 150, text: "killed etcd-cp1 (pid 5)", mark: true }],
+      events: [{ atMs: 150, text: "killed etcd-cp1 (pid 5)", mark: true }],
       roles: [],
       faults: [],
-      waited_ms: {},
+      waitedMs: {},
       evidence: { entries: [], total: 0, gaps: [], images: [] },
       redact: (text: string) => text,
-      observations: { steadyMs: 0, injected_ms: 150, end_ms: 400, series: [{ name: "writes", kind: "write", samples }], elections: [] },
+      observations: { steadyMs: 0, injectedMs: 150, endMs: 400, series: [{ name: "writes", kind: "write", samples }], elections: [] },
     },
   ],
 } as unknown as Outcome;
@@ -78,8 +78,8 @@ test("the chart has the limits, and no dot for what never happened", () => {
 });
 
 test("a lane merges what it can't tell apart, and leaves out what ended before the axis", () => {
-  const periods = Array.from({ length: 100_000 }, (_, i) => ({ from_ms: 100 + i / 1000, to_ms: 100 + i / 1000 }));
-  const { shapes } = strip(new TimeAxis(0, 500), "good", [{ from_ms: -9, to_ms: -1 }, ...periods, { from_ms: 400, to_ms: 900 }]);
+  const periods = Array.from({ length: 100_000 }, (_, i) => ({ fromMs: 100 + i / 1000, toMs: 100 + i / 1000 }));
+  const { shapes } = strip(new TimeAxis(0, 500), "good", [{ fromMs: -9, toMs: -1 }, ...periods, { fromMs: 400, toMs: 900 }]);
   assert.match(shapes, / d="M100 0h100v14H100zM400 0h100v14H400z"/);
 });
 

@@ -17,10 +17,10 @@ import { timeline } from "./timeline.ts";
 import { anomalyHtml, workloadLine } from "./workloads.ts";
 
 /** Further runs only have their findings, so that the page stays small enough to post. */
-const TIMELINES_MAX = 20;
-const OTHER_LOGS_MAX = 4;
-const PROGRESS_LINES_MAX = 500;
-const FILE_LENGTH_MAX = 100_000;
+const MAX_TIMELINES = 20;
+const MAX_OTHER_LOGS = 4;
+const MAX_PROGRESS_LINES = 500;
+const MAX_FILE_LENGTH = 100_000;
 
 /** Renders the HTML report: the finding, one run in detail, then all runs, the conditions, and how to repeat it. */
 export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: string): string {
@@ -70,12 +70,12 @@ function observations(run: Run): string {
 }
 
 function allRuns({ runs, featured }: Story): string {
-  const withLogs = runs.filter((each) => each !== featured && each.verdict !== "passed").slice(0, OTHER_LOGS_MAX);
+  const withLogs = runs.filter((each) => each !== featured && each.verdict !== "passed").slice(0, MAX_OTHER_LOGS);
   const details = (story: RunStory) => {
     const { run, number, headline, reasons } = story;
     if (story === featured) return '<p class="caption">This run is shown above.</p>';
     const others = reasonsHtml(reasons.filter((reason) => reason !== headline));
-    if (number > TIMELINES_MAX) return others;
+    if (number > MAX_TIMELINES) return others;
     return others + timeline(run) + observations(run) + (withLogs.includes(story) ? logsHtml(run) : "") + faultsHtml(run);
   };
   const row = (story: RunStory) => {
@@ -94,8 +94,8 @@ function measurements(outcome: Outcome): string {
   };
   const chart = milestones(
     measured.map((figure) => {
-      const { name, values, limit_ms } = figure;
-      return { name, values: [values], ...(limit_ms === undefined ? {} : { limit: limit_ms }), note: noteOf(figure) };
+      const { name, values, limitMs } = figure;
+      return { name, values: [values], ...(limitMs === undefined ? {} : { limit: limitMs }), note: noteOf(figure) };
     }),
   );
   const failures = measured.filter(({ name }) => !isDuration(name)).map((figure) => `<p>${figure.label}: ${noteOf(figure)}</p>`);
@@ -104,14 +104,14 @@ function measurements(outcome: Outcome): string {
 }
 
 /** Each fault with the proof that it took effect, and everything that the terminal showed. */
-function faultsHtml({ proofs, events, observations: { injected_ms } }: Run): string {
+function faultsHtml({ proofs, events, observations: { injectedMs } }: Run): string {
   const texts = proofs.map(
     ({ what, effect, tookEffect }) =>
       `${tookEffect ? "" : "No effect on "}${tookEffect && effect.includes(what) ? effect : `${what}: ${effect}`}`,
   );
   const lines = events
-    .slice(0, PROGRESS_LINES_MAX)
-    .map(({ at_ms, text }) => `<span></span><span>${seconds(at_ms - injected_ms)}</span><span>${e(text)}</span>`);
+    .slice(0, MAX_PROGRESS_LINES)
+    .map(({ atMs, text }) => `<span></span><span>${seconds(atMs - injectedMs)}</span><span>${e(text)}</span>`);
   const title =
     events.length > lines.length
       ? `The first ${lines.length} of ${events.length} lines of the experiment's output`
@@ -122,7 +122,7 @@ function faultsHtml({ proofs, events, observations: { injected_ms } }: Run): str
 
 function reproduce(command: string, files: readonly SourceFile[], redact: Run["redact"]): string {
   const listings = files.map(({ name, text }) => {
-    const isPrintable = text.length <= FILE_LENGTH_MAX && !/[^\P{Cc}\n\r\t]/u.test(text);
+    const isPrintable = text.length <= MAX_FILE_LENGTH && !/[^\P{Cc}\n\r\t]/u.test(text);
     const body = isPrintable ? `<pre>${e(redact(text))}</pre>` : '<p class="caption">This file is too large or not text.</p>';
     return `<details><summary>${e(name)}</summary>${body}</details>`;
   });

@@ -12,7 +12,7 @@ import { anomalyHtml } from "./workloads.ts";
 
 const INTERVAL_MS = 1000;
 /** Drawing a long history takes time, which would count as the clients' latency. So it gets at most this share of the time. */
-const TIME_SHARE_MAX = 0.01;
+const MAX_TIME_SHARE = 0.01;
 /** The axis grows in steps, so that the drawing doesn't move all the time. */
 const AXIS_STEP_MS = 10_000;
 
@@ -34,9 +34,9 @@ export class LiveReport {
     this.stop();
     this.runs++;
     const update = () => {
-      const start_ms = this.clock.monotonic();
+      const startMs = this.clock.monotonic();
       this.publish(this.progressHtml(progress()));
-      this.timer = this.clock.setTimeout(update, Math.max(INTERVAL_MS, (this.clock.monotonic() - start_ms) / TIME_SHARE_MAX));
+      this.timer = this.clock.setTimeout(update, Math.max(INTERVAL_MS, (this.clock.monotonic() - startMs) / MAX_TIME_SHARE));
     };
     update();
   };
@@ -60,8 +60,8 @@ export class LiveReport {
 
   private progressHtml(run: RunProgress): string {
     const { runs, workloads } = this.experiment.spec;
-    const { injected_ms, end_ms } = run.observations;
-    const isFaulty = run.faults.some(({ to_ms }) => to_ms > end_ms);
+    const { injectedMs, endMs } = run.observations;
+    const isFaulty = run.faults.some(({ toMs }) => toMs > endMs);
     const phase = run.faults.length === 0 ? "Waiting for the first fault." : isFaulty ? "A fault is active." : "No fault is active.";
     const status = [
       runs > 1 ? `Run ${this.runs} of ${runs}.` : [],
@@ -69,7 +69,7 @@ export class LiveReport {
       workloads.length > 0 ? "Lost writes show after the final read." : [],
     ];
     const found = run.workloads.flatMap(({ anomalies }) => anomalies.map(({ summary }) => summary));
-    const until_ms = injected_ms + (Math.floor((end_ms - injected_ms) / AXIS_STEP_MS) + 1) * AXIS_STEP_MS;
-    return `<p class="soft">${e(status.flat().join(" "))}</p><div class="failed">${reasonsHtml(found)}</div>${timeline(run, until_ms)}`;
+    const untilMs = injectedMs + (Math.floor((endMs - injectedMs) / AXIS_STEP_MS) + 1) * AXIS_STEP_MS;
+    return `<p class="soft">${e(status.flat().join(" "))}</p><div class="failed">${reasonsHtml(found)}</div>${timeline(run, untilMs)}`;
   }
 }

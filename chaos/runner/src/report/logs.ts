@@ -1,36 +1,36 @@
 import type { Run } from "../run/run-once.ts";
 import { escapeXml as e } from "./escape.ts";
 import { list, seconds } from "./page.ts";
-import { LOG_SOURCES_MAX } from "./style.ts";
+import { MAX_LOG_SOURCES } from "./style.ts";
 
-const MARKS_MAX = 100;
+const MAX_MARKS = 100;
 
 /** The pods' logs and events in one list, between what the experiment did and found. Its filters need no script. */
-export function logsHtml({ evidence, events, workloads, observations: { injected_ms } }: Run): string {
+export function logsHtml({ evidence, events, workloads, observations: { injectedMs } }: Run): string {
   const { entries, total, gaps } = evidence;
   const missing = gaps.length > 0 ? `<details><summary>Some logs are incomplete</summary>${list(gaps)}</details>` : "";
   if (entries.length === 0) return missing;
-  const sources = [...new Set(entries.filter(({ kind }) => kind === "log").map(({ source }) => source))].sort().slice(0, LOG_SOURCES_MAX);
-  const row = (at_ms: number, classes: string, source: string, text: string) => ({
-    at_ms,
-    html: `<div class="${classes}"><time>${seconds(at_ms)}</time><b>${e(source)}</b><span>${e(text)}</span></div>`,
+  const sources = [...new Set(entries.filter(({ kind }) => kind === "log").map(({ source }) => source))].sort().slice(0, MAX_LOG_SOURCES);
+  const row = (atMs: number, classes: string, source: string, text: string) => ({
+    atMs,
+    html: `<div class="${classes}"><time>${seconds(atMs)}</time><b>${e(source)}</b><span>${e(text)}</span></div>`,
   });
-  const marks = events.filter(({ mark }) => mark).slice(0, MARKS_MAX);
+  const marks = events.filter(({ mark }) => mark).slice(0, MAX_MARKS);
   const anomalies = workloads.flatMap(({ name, anomalies }) =>
-    anomalies.flatMap(({ period, summary }) => (period ? [row(period.from_ms, "mark bad", name, `from here on, ${summary}`)] : [])),
+    anomalies.flatMap(({ period, summary }) => (period ? [row(period.fromMs, "mark bad", name, `from here on, ${summary}`)] : [])),
   );
   const rows = [
-    ...marks.map(({ at_ms, text }) => row(at_ms - injected_ms, "mark", "experiment", text)),
+    ...marks.map(({ atMs, text }) => row(atMs - injectedMs, "mark", "experiment", text)),
     ...anomalies,
-    ...entries.map(({ at_ms, source, container, kind, text }) => {
+    ...entries.map(({ atMs, source, container, kind, text }) => {
       const classes = sources.includes(source)
         ? `${kind === "log" ? "" : `${kind} `}s${sources.indexOf(source)}`
         : kind === "log"
           ? ""
           : kind;
-      return row(at_ms - injected_ms, classes, kind === "log" ? [source, container ?? []].flat().join("/") : `${source} (event)`, text);
+      return row(atMs - injectedMs, classes, kind === "log" ? [source, container ?? []].flat().join("/") : `${source} (event)`, text);
     }),
-  ].sort((a, b) => a.at_ms - b.at_ms);
+  ].sort((a, b) => a.atMs - b.atMs);
   const filters = sources.map((source, i) => `<label><input type="checkbox" class="s${i}" checked> ${e(source)}</label>`);
   const extent =
     entries.length < total

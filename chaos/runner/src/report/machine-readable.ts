@@ -41,10 +41,10 @@ export function toJson(outcome: Outcome, date: string): string {
       latencies: latencies([observations]),
       roles: roles.map(({ name, changes }) => ({
         name,
-        changes: changes.map(({ at_ms, holders = null }) => ({ ms: Math.round(at_ms - observations.injected_ms), holders })),
+        changes: changes.map(({ atMs, holders = null }) => ({ ms: Math.round(atMs - observations.injectedMs), holders })),
       })),
-      events: events.map(({ at_ms, text }) => ({ ms: Math.round(at_ms - observations.injected_ms), text })),
-      logs: evidence.entries.map(({ at_ms, ...entry }) => ({ ms: Math.round(at_ms - observations.injected_ms), ...entry })),
+      events: events.map(({ atMs, text }) => ({ ms: Math.round(atMs - observations.injectedMs), text })),
+      logs: evidence.entries.map(({ atMs, ...entry }) => ({ ms: Math.round(atMs - observations.injectedMs), ...entry })),
     }),
   );
   const spec = JSON.parse(JSON.stringify(experiment.spec), (_name, value) =>
@@ -56,8 +56,8 @@ export function toJson(outcome: Outcome, date: string): string {
 /** The JUnit XML report for CI systems. Each run is a test case. */
 export function toJUnit({ experiment, verdict, reasons, runs, failoverShortcuts }: Outcome): string {
   const name = escapeXml(experiment.metadata.name);
-  const cases = runs.map(({ seed, metrics, observations: { series, end_ms } }) => {
-    const seconds = (end_ms - Math.min(end_ms, ...series.flatMap(({ samples }) => samples[0]?.start_ms ?? []))) / 1000;
+  const cases = runs.map(({ seed, metrics, observations: { series, endMs } }) => {
+    const seconds = (endMs - Math.min(endMs, ...series.flatMap(({ samples }) => samples[0]?.startMs ?? []))) / 1000;
     const values = (Object.keys(METRICS) as MetricName[]).flatMap((metric) =>
       metrics[metric] === undefined ? [] : [`${metric}=${metrics[metric]}`],
     );

@@ -8,7 +8,7 @@ import { seconds } from "./page.ts";
 import { runLines, storyOf } from "./story.ts";
 import { firstAnomalies, workloadLine } from "./workloads.ts";
 
-const EVENTS_MAX = 20;
+const MAX_EVENTS = 20;
 
 /** What a client or a check has printed must not become markup, nor mention anyone. */
 const escaped = (text: string): string => text.replace(/[\\`*_[\]<>|&~@#$]/g, "\\$&").replace(/\s+/g, " ");
@@ -32,8 +32,8 @@ export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): stri
   });
   const marks = run.events.filter(({ mark }) => mark);
   const events = marks
-    .slice(0, EVENTS_MAX)
-    .map(({ at_ms, text }) => `| ${seconds(at_ms - run.observations.injected_ms, 1)} | ${escaped(text)} |`);
+    .slice(0, MAX_EVENTS)
+    .map(({ atMs, text }) => `| ${seconds(atMs - run.observations.injectedMs, 1)} | ${escaped(text)} |`);
   if (marks.length > events.length) events.push(`| | … ${marks.length - events.length} more |`);
   const blocks = [
     `## ${verdict.toUpperCase()}: ${escaped(story.headline)}`,

@@ -14,7 +14,7 @@ export interface Milestone {
 }
 
 /** Above this ratio of longest to shortest time, the axis is logarithmic. */
-const LINEAR_MAX = 25;
+const MAX_LINEAR = 25;
 const TICKS_MS = [1, 10, 100, 1000, 10_000, 60_000, 600_000, 3_600_000];
 
 /**
@@ -30,7 +30,7 @@ export function milestones(all: readonly Milestone[]): string {
   if (values.length === 0) return "";
   const low = Math.min(...values);
   const high = Math.max(...values) * 1.05;
-  const isLinear = high / low < LINEAR_MAX;
+  const isLinear = high / low < MAX_LINEAR;
   const from = isLinear ? 0 : low * 0.8;
   const position = (value: number): string => {
     const within = Math.min(Math.max(value, from), high);
@@ -48,7 +48,7 @@ export function milestones(all: readonly Milestone[]): string {
     const line = limit !== undefined ? `<s style="left:${position(limit)}" title="limit ${format(name, limit)}"></s>` : "";
     return `<div class="row"><span>${METRICS[name]}</span><div class="track">${line}${marks.join("")}</div><span>${note}</span></div>`;
   });
-  const round = new TimeAxis(0, high).ticks().at_ms.filter((_, i) => i % 2 === 0);
+  const round = new TimeAxis(0, high).ticks().atMs.filter((_, i) => i % 2 === 0);
   const ticks = isLinear ? round : TICKS_MS.filter((tick) => tick >= from && tick <= high);
   const axis = ticks.map((tick) => `<em style="left:${position(tick)}">${format("recovery", tick).replace(".0 ", " ")}</em>`);
   return `${rows.join("")}<div class="row" style="border:0"><span></span><div class="track">${axis.join("")}</div><span></span></div>`;

@@ -22,4 +22,4 @@ export const list = (items: readonly string[]): string =>
 export const sentenceClass = (text: string): string => (/^(?!etcd )[a-z]+ /.test(text) ? "sentence" : "");
 
 /** "1.250 s", for a time in milliseconds. */
-export const seconds = (at_ms: number, digits = 3): string => `${(at_ms / 1000).toFixed(digits).replace(/^-(?=[0.]+$)/, "")} s`;
+export const seconds = (atMs: number, digits = 3): string => `${(atMs / 1000).toFixed(digits).replace(/^-(?=[0.]+$)/, "")} s`;

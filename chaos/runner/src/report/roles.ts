@@ -2,17 +2,17 @@ import { holdersText } from "../roles/tracker.ts";
 import type { Run } from "../run/run-once.ts";
 
 /** A line shows the first changes and the last one. */
-const CHANGES_MAX = 8;
+const MAX_CHANGES = 8;
 
 /** One line for each role and run, with times that count from the first fault: "Role primary: db-0, nobody at 0.4 s, db-1 at 6.0 s". */
 export function roleLines(runs: readonly Run[]): string[] {
-  return runs.flatMap(({ roles, observations: { injected_ms } }, run) =>
+  return runs.flatMap(({ roles, observations: { injectedMs } }, run) =>
     roles.map(({ name, source, changes }) => {
-      const parts = changes.map(({ at_ms, holders }, i) => {
-        return `${holdersText(holders)}${i === 0 ? "" : ` at ${((at_ms - injected_ms) / 1000).toFixed(1)} s`}`;
+      const parts = changes.map(({ atMs, holders }, i) => {
+        return `${holdersText(holders)}${i === 0 ? "" : ` at ${((atMs - injectedMs) / 1000).toFixed(1)} s`}`;
       });
-      const omitted = parts.length - CHANGES_MAX;
-      if (omitted > 1) parts.splice(CHANGES_MAX - 1, omitted, `${omitted} more changes`);
+      const omitted = parts.length - MAX_CHANGES;
+      if (omitted > 1) parts.splice(MAX_CHANGES - 1, omitted, `${omitted} more changes`);
       return `Role ${name}${runs.length > 1 ? ` in run ${run + 1}` : ""}: ${parts.join(", ") || "never checked"}${source ? ` (according to ${source})` : ""}`;
     }),
   );

@@ -13,40 +13,40 @@ export type Tone = "good" | "bad" | "doubt" | "unknown" | "a" | "b" | "soft" | "
 
 /** Maps times, in milliseconds since the first fault, to positions. Times beyond its ends are at its ends. */
 export class TimeAxis {
-  readonly from_ms: number;
-  readonly to_ms: number;
+  readonly fromMs: number;
+  readonly toMs: number;
 
-  constructor(from_ms: number, to_ms: number) {
-    this.from_ms = from_ms;
-    this.to_ms = Math.max(to_ms, from_ms + 1);
+  constructor(fromMs: number, toMs: number) {
+    this.fromMs = fromMs;
+    this.toMs = Math.max(toMs, fromMs + 1);
   }
 
   /** From 0 to 1. */
-  fraction(at_ms: number): number {
-    return Math.min(1, Math.max(0, (at_ms - this.from_ms) / (this.to_ms - this.from_ms)));
+  fraction(atMs: number): number {
+    return Math.min(1, Math.max(0, (atMs - this.fromMs) / (this.toMs - this.fromMs)));
   }
 
-  x(at_ms: number): string {
-    return percent(this.fraction(at_ms));
+  x(atMs: number): string {
+    return percent(this.fraction(atMs));
   }
 
   /** The attributes `x` and `width`. Even an instant is visible. */
-  extent({ from_ms, to_ms }: Period): string {
-    return `x="${this.x(from_ms)}" width="${percent(Math.max(1.5 / STEPS, this.fraction(to_ms) - this.fraction(from_ms)))}"`;
+  extent({ fromMs, toMs }: Period): string {
+    return `x="${this.x(fromMs)}" width="${percent(Math.max(1.5 / STEPS, this.fraction(toMs) - this.fraction(fromMs)))}"`;
   }
 
-  step(at_ms: number): number {
-    return Math.min(STEPS - 1, Math.floor(this.fraction(at_ms) * STEPS));
+  step(atMs: number): number {
+    return Math.min(STEPS - 1, Math.floor(this.fraction(atMs) * STEPS));
   }
 
   /** At most twelve round times, with their distance. */
-  ticks(): { at_ms: number[]; interval_ms: number } {
-    const span_ms = this.to_ms - this.from_ms;
-    const intervals_ms = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map((seconds) => seconds * 1000);
-    const interval_ms = intervals_ms.find((each) => span_ms / each <= 11) ?? Math.ceil(span_ms / 11 / 3_600_000) * 3_600_000;
-    const first = Math.ceil(this.from_ms / interval_ms);
-    const count = Math.floor(this.to_ms / interval_ms) - first + 1;
-    return { at_ms: Array.from({ length: count }, (_, i) => (first + i) * interval_ms), interval_ms };
+  ticks(): { atMs: number[]; intervalMs: number } {
+    const spanMs = this.toMs - this.fromMs;
+    const intervalsMs = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map((seconds) => seconds * 1000);
+    const intervalMs = intervalsMs.find((each) => spanMs / each <= 11) ?? Math.ceil(spanMs / 11 / 3_600_000) * 3_600_000;
+    const first = Math.ceil(this.fromMs / intervalMs);
+    const count = Math.floor(this.toMs / intervalMs) - first + 1;
+    return { atMs: Array.from({ length: count }, (_, i) => (first + i) * intervalMs), intervalMs };
   }
 }
 
@@ -74,7 +74,7 @@ const stretched = (height: number, tone: Tone, path: string): string =>
 /** Marks the steps that any of the periods touches. */
 export function strip(axis: TimeAxis, tone: Tone, periods: readonly Period[]): Pick<Lane, "height" | "shapes"> {
   const isMarked = new Uint8Array(STEPS);
-  for (const { from_ms, to_ms } of periods) if (to_ms >= axis.from_ms) isMarked.fill(1, axis.step(from_ms), axis.step(to_ms) + 1);
+  for (const { fromMs, toMs } of periods) if (toMs >= axis.fromMs) isMarked.fill(1, axis.step(fromMs), axis.step(toMs) + 1);
   let path = "";
   for (let start = isMarked.indexOf(1); start >= 0; ) {
     const gap = isMarked.indexOf(0, start);
@@ -86,27 +86,27 @@ export function strip(axis: TimeAxis, tone: Tone, periods: readonly Period[]): P
 }
 
 /** A bar for the slowest of the requests that ended in each step, on a logarithmic scale with a line at the highest power of ten. */
-export function latencyBars(axis: TimeAxis, requests: readonly Period[]): Pick<Lane, "height" | "shapes"> & { slowest_ms: number } {
+export function latencyBars(axis: TimeAxis, requests: readonly Period[]): Pick<Lane, "height" | "shapes"> & { slowestMs: number } {
   const slowest = new Map<number, number>();
-  for (const { from_ms, to_ms } of requests) {
-    if (to_ms >= axis.from_ms) slowest.set(axis.step(to_ms), Math.max(slowest.get(axis.step(to_ms)) ?? 0.1, to_ms - from_ms));
+  for (const { fromMs, toMs } of requests) {
+    if (toMs >= axis.fromMs) slowest.set(axis.step(toMs), Math.max(slowest.get(axis.step(toMs)) ?? 0.1, toMs - fromMs));
   }
-  const slowest_ms = Math.max(0, ...slowest.values());
+  const slowestMs = Math.max(0, ...slowest.values());
   // The range is wide enough that jitter doesn't look like a spike.
-  const low = Math.floor(Math.log10(Math.min(slowest_ms || 1, ...slowest.values())) - 0.1);
-  const high = Math.max(low + 2, Math.log10(slowest_ms));
-  const heightOf = (latency_ms: number) => Math.max(1, Math.round((LATENCY_HEIGHT * (Math.log10(latency_ms) - low)) / (high - low)));
-  const path = [...slowest].map(([step, latency_ms]) => `M${step} ${LATENCY_HEIGHT}h1v-${heightOf(latency_ms)}h-1z`).join("");
-  const guide_ms = 10 ** Math.floor(high);
-  const y = LATENCY_HEIGHT - heightOf(guide_ms) + 0.5;
-  const label = `<text class="dim" x="100%" y="${y > 12 ? y - 3 : y + 11}" text-anchor="end">${guide_ms >= 1000 ? `${guide_ms / 1000} s` : `${guide_ms} ms`}</text>`;
+  const low = Math.floor(Math.log10(Math.min(slowestMs || 1, ...slowest.values())) - 0.1);
+  const high = Math.max(low + 2, Math.log10(slowestMs));
+  const heightOf = (latencyMs: number) => Math.max(1, Math.round((LATENCY_HEIGHT * (Math.log10(latencyMs) - low)) / (high - low)));
+  const path = [...slowest].map(([step, latencyMs]) => `M${step} ${LATENCY_HEIGHT}h1v-${heightOf(latencyMs)}h-1z`).join("");
+  const guideMs = 10 ** Math.floor(high);
+  const y = LATENCY_HEIGHT - heightOf(guideMs) + 0.5;
+  const label = `<text class="dim" x="100%" y="${y > 12 ? y - 3 : y + 11}" text-anchor="end">${guideMs >= 1000 ? `${guideMs / 1000} s` : `${guideMs} ms`}</text>`;
   const scale = `<line class="guide" x2="100%" y1="${y}" y2="${y}"/>${label}`;
-  return { height: LATENCY_HEIGHT, shapes: stretched(LATENCY_HEIGHT, "soft", path) + scale, slowest_ms };
+  return { height: LATENCY_HEIGHT, shapes: stretched(LATENCY_HEIGHT, "soft", path) + scale, slowestMs };
 }
 
 /** A bar with its text inside, cut off where the bar ends. If only a few letters would remain, it is just a tooltip. */
 export function labeledBar(axis: TimeAxis, period: Period, tone: Tone, text: string): string {
-  const fits = (axis.fraction(period.to_ms) - axis.fraction(period.from_ms)) * AXIS_CHARACTERS >= Math.min(text.length, 7);
+  const fits = (axis.fraction(period.toMs) - axis.fraction(period.fromMs)) * AXIS_CHARACTERS >= Math.min(text.length, 7);
   const label = fits ? `<text class="inverse" x="5" y="14">${e(text)}</text>` : "";
   const bar = `<rect class="fill-${tone}" width="100%" height="100%" rx="2"/>${label}`;
   return `<svg ${axis.extent(period)}><title>${e(text)}</title>${bar}</svg>`;

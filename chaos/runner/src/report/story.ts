@@ -67,9 +67,9 @@ function whatHeld(runs: readonly Run[]): string {
   }
 
   const failures = failing.length > 0 ? `; ${failing.map(({ failed, text }) => `${failed} of ${text}`).join(" and ")} failed` : "";
-  const slowest_ms = Math.max(0, ...runs.flatMap(({ metrics }) => RECOVERY_METRICS.map((name) => metrics[name] ?? 0)));
-  if (slowest_ms === 0 || slowest_ms === Infinity) return `all expectations were met${faults()}${failures}`;
-  return `the cluster recovered within ${format("recovery", slowest_ms)}${faults("after")}${failures}`;
+  const slowestMs = Math.max(0, ...runs.flatMap(({ metrics }) => RECOVERY_METRICS.map((name) => metrics[name] ?? 0)));
+  if (slowestMs === 0 || slowestMs === Infinity) return `all expectations were met${faults()}${failures}`;
+  return `the cluster recovered within ${format("recovery", slowestMs)}${faults("after")}${failures}`;
 }
 
 /** Counts the requests of all runs by whose they are. A text is, for example, "120 writes to the Kubernetes API". */

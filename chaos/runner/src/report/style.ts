@@ -48,4 +48,4 @@ ${["a", "b", "unknown", "good", "doubt", "text", "a", "b", "unknown", "good", "d
 `;
 
 /** The number of sources in a log that have a color and a filter. */
-export const LOG_SOURCES_MAX = 12;
+export const MAX_LOG_SOURCES = 12;

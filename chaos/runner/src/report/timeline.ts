@@ -13,12 +13,12 @@ import { culpritsOf } from "./workloads.ts";
 
 /** A long wait for the steady state is cut off, but this much of the time before the first fault is always shown. */
 const BASELINE_MS = 4000;
-const FAULT_ROWS_MAX = 5;
+const MAX_FAULT_ROWS = 5;
 const FAULT_ROW_HEIGHT = 25;
-const SERVERS_MAX = 5;
+const MAX_SERVERS = 5;
 /** For faults, changes of a role and numbered events. */
-const SHAPES_MAX = 200;
-const EVENTS_LISTED_MAX = 14;
+const MAX_SHAPES = 200;
+const MAX_EVENTS_LISTED = 14;
 /** Events that are closer than this share of the axis have one label. */
 const LABEL_DISTANCE = 0.08;
 
@@ -33,18 +33,18 @@ const ANOMALY_LABELS: Record<Anomaly["kind"], string> = {
   "two-primaries": "two primaries",
 };
 
-/** @param until_ms where the axis ends, on the monotonic clock. While a run lasts, that is in the future */
-export function timeline(run: RunProgress, until_ms = run.observations.end_ms): string {
-  const { series, injected_ms, steadyMs = Number.NEGATIVE_INFINITY } = run.observations;
-  const end_ms = run.observations.end_ms - injected_ms;
-  const relative = (from_ms: number, to_ms: number): Period => ({
-    from_ms: from_ms - injected_ms,
-    to_ms: Math.min(end_ms, to_ms - injected_ms),
+/** @param untilMs where the axis ends, on the monotonic clock. While a run lasts, that is in the future */
+export function timeline(run: RunProgress, untilMs = run.observations.endMs): string {
+  const { series, injectedMs, steadyMs = Number.NEGATIVE_INFINITY } = run.observations;
+  const endMs = run.observations.endMs - injectedMs;
+  const relative = (fromMs: number, toMs: number): Period => ({
+    fromMs: fromMs - injectedMs,
+    toMs: Math.min(endMs, toMs - injectedMs),
   });
-  const faults = run.faults.slice(0, SHAPES_MAX).map((fault) => ({ ...fault, ...relative(fault.from_ms, fault.to_ms) }));
-  const axis = new TimeAxis(startOf(run), until_ms - injected_ms);
-  const marks = run.events.filter(({ mark }) => mark).map(({ at_ms, text }) => ({ at_ms: at_ms - injected_ms, text }));
-  const numbered = marks.filter(({ at_ms }) => at_ms >= axis.from_ms).slice(0, SHAPES_MAX);
+  const faults = run.faults.slice(0, MAX_SHAPES).map((fault) => ({ ...fault, ...relative(fault.fromMs, fault.toMs) }));
+  const axis = new TimeAxis(startOf(run), untilMs - injectedMs);
+  const marks = run.events.filter(({ mark }) => mark).map(({ atMs, text }) => ({ atMs: atMs - injectedMs, text }));
+  const numbered = marks.filter(({ atMs }) => atMs >= axis.fromMs).slice(0, MAX_SHAPES);
   const probes = series.filter(({ kind }) => kind === "probe");
   const groups = [
     group("", [
@@ -58,7 +58,7 @@ export function timeline(run: RunProgress, until_ms = run.observations.end_ms): 
         const workload = each.kind === "workload" ? run.workloads.find(({ name }) => name === each.name) : undefined;
         const heading = `${e(seriesLabel(each))} <small>${workload ? `${workload.model} workload` : "load"}</small>`;
         // The counts must agree with the verdict, for which a load's warm-up doesn't count.
-        const counted = workload ? [] : countedSamples(each, { steadyMs, injected_ms });
+        const counted = workload ? [] : countedSamples(each, { steadyMs, injectedMs });
         const shown = counted.length > 0 ? { ...each, samples: counted } : each;
         return group(heading, clientLanes(axis, shown, workload, relative));
       }),
@@ -73,19 +73,14 @@ export function timeline(run: RunProgress, until_ms = run.observations.end_ms): 
 ${eventList(numbered, marks.length - numbered.length)}`;
 }
 
-type Relative = (from_ms: number, to_ms: number) => Period;
+type Relative = (fromMs: number, toMs: number) => Period;
 
-function startOf({ observations: { series, injected_ms, end_ms, steadyMs = injected_ms }, faults, workloads }: RunProgress): number {
-  const first_ms = Math.min(injected_ms, ...series.flatMap(({ samples }) => samples[0]?.start_ms ?? [])) - injected_ms;
-  if (faults.length === 0) return first_ms;
-  const anomalies_ms = workloads.flatMap(({ anomalies }) => anomalies.flatMap(({ period }) => period?.from_ms ?? []));
-  const from_ms = Math.min(
-    -BASELINE_MS,
-    steadyMs - injected_ms,
-    -0.1 * (end_ms - injected_ms),
-    ...anomalies_ms.map((at_ms) => at_ms - 1000),
-  );
-  return Math.max(first_ms, from_ms);
+function startOf({ observations: { series, injectedMs, endMs, steadyMs = injectedMs }, faults, workloads }: RunProgress): number {
+  const firstMs = Math.min(injectedMs, ...series.flatMap(({ samples }) => samples[0]?.startMs ?? [])) - injectedMs;
+  if (faults.length === 0) return firstMs;
+  const anomaliesMs = workloads.flatMap(({ anomalies }) => anomalies.flatMap(({ period }) => period?.fromMs ?? []));
+  const fromMs = Math.min(-BASELINE_MS, steadyMs - injectedMs, -0.1 * (endMs - injectedMs), ...anomaliesMs.map((atMs) => atMs - 1000));
+  return Math.max(firstMs, fromMs);
 }
 
 const group = (headingHtml: string, lanes: readonly Lane[]): string =>
@@ -93,52 +88,52 @@ const group = (headingHtml: string, lanes: readonly Lane[]): string =>
 
 /** The grid, and the faults as bands across all lanes. */
 function backdrop(axis: TimeAxis, faults: readonly Period[]): string {
-  const line = (at_ms: number, attributes: string) => `<line${attributes} x1="${axis.x(at_ms)}" x2="${axis.x(at_ms)}" y2="100%"/>`;
-  const grid = axis.ticks().at_ms.map((at_ms) => line(at_ms, ""));
+  const line = (atMs: number, attributes: string) => `<line${attributes} x1="${axis.x(atMs)}" x2="${axis.x(atMs)}" y2="100%"/>`;
+  const grid = axis.ticks().atMs.map((atMs) => line(atMs, ""));
   const bands = faults.map((fault) => `<rect ${axis.extent(fault)} height="100%"/>`);
-  const starts = faults.map(({ from_ms }) => line(from_ms, ' class="start"'));
+  const starts = faults.map(({ fromMs }) => line(fromMs, ' class="start"'));
   return `<svg class="backdrop" aria-hidden="true"><g>${bands.join("")}</g>${grid.join("")}${starts.join("")}</svg>`;
 }
 
 function tickLane(axis: TimeAxis): Lane {
-  const { at_ms: ticks, interval_ms } = axis.ticks();
-  const labels = ticks.map((at_ms) => {
-    const text = interval_ms >= 60_000 ? `${at_ms / 60_000} min` : seconds(at_ms, interval_ms < 1000 ? 1 : 0);
+  const { atMs: ticks, intervalMs } = axis.ticks();
+  const labels = ticks.map((atMs) => {
+    const text = intervalMs >= 60_000 ? `${atMs / 60_000} min` : seconds(atMs, intervalMs < 1000 ? 1 : 0);
     // Narrow screens only have every other label.
-    const classes = (at_ms / interval_ms) % 2 === 0 ? "dim" : "dim minor";
-    return `<text class="${classes}" x="${axis.x(at_ms)}" y="13" text-anchor="${anchorAt(axis, at_ms)}">${text}</text>`;
+    const classes = (atMs / intervalMs) % 2 === 0 ? "dim" : "dim minor";
+    return `<text class="${classes}" x="${axis.x(atMs)}" y="13" text-anchor="${anchorAt(axis, atMs)}">${text}</text>`;
   });
   return { label: "", height: 18, shapes: labels.join("") };
 }
 
 /** Keeps a label at either end of the axis inside the drawing. */
-const anchorAt = (axis: TimeAxis, at_ms: number): string =>
-  axis.fraction(at_ms) < 0.03 ? "start" : axis.fraction(at_ms) > 0.97 ? "end" : "middle";
+const anchorAt = (axis: TimeAxis, atMs: number): string =>
+  axis.fraction(atMs) < 0.03 ? "start" : axis.fraction(atMs) > 0.97 ? "end" : "middle";
 
 /** Each fault is a bar below its description. Faults that overlap, or follow too closely for their text, are in different rows. */
 function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
   // The targets of one step are hit one by one, but share a description.
   const steps: NonEmpty<FaultPeriod>[] = [];
-  for (const fault of faults.toSorted((a, b) => a.from_ms - b.from_ms)) {
-    const step = steps.findLast(([first]) => first.predicate === fault.predicate && fault.from_ms - first.from_ms < SIMULTANEOUS_MS);
+  for (const fault of faults.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const step = steps.findLast(([first]) => first.predicate === fault.predicate && fault.fromMs - first.fromMs < SIMULTANEOUS_MS);
     if (step) step.push(fault);
     else steps.push([fault]);
   }
   const rows: (Period & { text: string; periods: Period[] })[][] = [];
   for (const periods of steps) {
-    const { from_ms } = periods[0];
+    const { fromMs } = periods[0];
     const text = faultText(periods);
-    const textEnd_ms = from_ms + ((axis.to_ms - axis.from_ms) * text.length) / AXIS_CHARACTERS;
-    const item = { from_ms, to_ms: Math.max(textEnd_ms, ...periods.map(({ to_ms }) => to_ms)), text, periods };
-    const free = rows.find((row) => row.every(({ to_ms }) => to_ms <= from_ms));
-    const row = free ?? (rows.length < FAULT_ROWS_MAX ? undefined : rows.toSorted((a, b) => a.length - b.length)[0]);
+    const textEndMs = fromMs + ((axis.toMs - axis.fromMs) * text.length) / AXIS_CHARACTERS;
+    const item = { fromMs, toMs: Math.max(textEndMs, ...periods.map(({ toMs }) => toMs)), text, periods };
+    const free = rows.find((row) => row.every(({ toMs }) => toMs <= fromMs));
+    const row = free ?? (rows.length < MAX_FAULT_ROWS ? undefined : rows.toSorted((a, b) => a.length - b.length)[0]);
     if (row) row.push(item);
     else rows.push([item]);
   }
   const shapes = rows.flatMap((row, level) =>
-    row.map(({ from_ms, text, periods }, i) => {
+    row.map(({ fromMs, text, periods }, i) => {
       const y = level * FAULT_ROW_HEIGHT;
-      const space = axis.extent({ from_ms, to_ms: row[i + 1]?.from_ms ?? axis.to_ms });
+      const space = axis.extent({ fromMs, toMs: row[i + 1]?.fromMs ?? axis.toMs });
       const label = `<svg ${space} y="${y}"><text class="strong" x="4" y="13">${e(text)}</text></svg>`;
       const bars = periods.map((period) => `<rect class="fill-text" ${axis.extent(period)} y="${y + 17}" height="6" rx="1"/>`);
       return `<g><title>${e(text)}</title>${label}${bars.join("")}</g>`;
@@ -151,10 +146,10 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
 function roleLane(axis: TimeAxis, { name, isShared, changes }: RoleHistory, relative: Relative): Lane {
   const isNormal = (holders: string[] | undefined) => holders !== undefined && (isShared ? holders.length > 0 : holders.length === 1);
   const names = [...new Set(changes.filter(({ holders }) => isNormal(holders)).map(({ holders }) => holdersText(holders)))];
-  const spans = changes.slice(0, SHAPES_MAX).map(({ at_ms, holders }, i) => {
+  const spans = changes.slice(0, MAX_SHAPES).map(({ atMs, holders }, i) => {
     const text = holdersText(holders);
     const tone = isNormal(holders) ? (names.indexOf(text) % 2 === 0 ? "a" : "b") : holders ? "bad" : "soft";
-    return labeledBar(axis, relative(at_ms, changes[i + 1]?.at_ms ?? Infinity), tone, text);
+    return labeledBar(axis, relative(atMs, changes[i + 1]?.atMs ?? Infinity), tone, text);
   });
   return {
     label: name,
@@ -164,45 +159,45 @@ function roleLane(axis: TimeAxis, { name, isShared, changes }: RoleHistory, rela
   };
 }
 
-function eventLane(axis: TimeAxis, events: readonly { at_ms: number; text: string }[]): Lane {
-  const clusters: { at_ms: number; first: number; last: number }[] = [];
-  for (const [i, { at_ms }] of events.entries()) {
+function eventLane(axis: TimeAxis, events: readonly { atMs: number; text: string }[]): Lane {
+  const clusters: { atMs: number; first: number; last: number }[] = [];
+  for (const [i, { atMs }] of events.entries()) {
     const cluster = clusters.at(-1);
-    if (cluster && axis.fraction(at_ms) - axis.fraction(cluster.at_ms) < LABEL_DISTANCE) cluster.last = i + 1;
-    else clusters.push({ at_ms, first: i + 1, last: i + 1 });
+    if (cluster && axis.fraction(atMs) - axis.fraction(cluster.atMs) < LABEL_DISTANCE) cluster.last = i + 1;
+    else clusters.push({ atMs, first: i + 1, last: i + 1 });
   }
   const dots = events.map(
-    ({ at_ms, text }) => `<circle class="fill-soft" cx="${axis.x(at_ms)}" cy="18" r="3"><title>${e(text)}</title></circle>`,
+    ({ atMs, text }) => `<circle class="fill-soft" cx="${axis.x(atMs)}" cy="18" r="3"><title>${e(text)}</title></circle>`,
   );
-  const labels = clusters.map(({ at_ms, first, last }) => {
+  const labels = clusters.map(({ atMs, first, last }) => {
     const text = first === last ? first : `${first}–${last}`;
-    return `<text class="dim" x="${axis.x(at_ms)}" y="11" text-anchor="${anchorAt(axis, at_ms)}">${text}</text>`;
+    return `<text class="dim" x="${axis.x(atMs)}" y="11" text-anchor="${anchorAt(axis, atMs)}">${text}</text>`;
   });
   return { label: "Events", height: 22, shapes: [...dots, ...labels].join("") };
 }
 
 /** The first events and the last ones. */
-function eventList(events: readonly { at_ms: number; text: string }[], unnumbered: number): string {
-  const rows = events.map(({ at_ms, text }, i) => `<span>${i + 1}</span><span>${seconds(at_ms, 2)}</span><span>${e(text)}</span>`);
+function eventList(events: readonly { atMs: number; text: string }[], unnumbered: number): string {
+  const rows = events.map(({ atMs, text }, i) => `<span>${i + 1}</span><span>${seconds(atMs, 2)}</span><span>${e(text)}</span>`);
   const more = (count: number) => `<span></span><span></span><span class="soft">… ${count} more</span>`;
-  const omitted = rows.length - EVENTS_LISTED_MAX;
-  if (omitted > 1) rows.splice(EVENTS_LISTED_MAX / 2, omitted, more(omitted));
-  return `<div class="events">${rows.join("")}${events.length === SHAPES_MAX && unnumbered > 0 ? more(unnumbered) : ""}</div>`;
+  const omitted = rows.length - MAX_EVENTS_LISTED;
+  if (omitted > 1) rows.splice(MAX_EVENTS_LISTED / 2, omitted, more(omitted));
+  return `<div class="events">${rows.join("")}${events.length === MAX_SHAPES && unnumbered > 0 ? more(unnumbered) : ""}</div>`;
 }
 
 const countLane = (axis: TimeAxis, label: string, tone: Tone, periods: readonly Period[]): Lane[] =>
   periods.length > 0 ? [{ label, value: String(periods.length), isBad: tone === "bad", ...strip(axis, tone, periods) }] : [];
 
-const instant = (at_ms: number): Period => ({ from_ms: at_ms, to_ms: at_ms });
+const instant = (atMs: number): Period => ({ fromMs: atMs, toMs: atMs });
 
 function clientLanes(axis: TimeAxis, { samples }: Series, workload: WorkloadProgress | undefined, relative: Relative): Lane[] {
   const periods = (isSuccess: boolean) =>
-    samples.filter(({ error }) => (error === undefined) === isSuccess).map(({ start_ms, end_ms }) => relative(start_ms, end_ms));
+    samples.filter(({ error }) => (error === undefined) === isSuccess).map(({ startMs, endMs }) => relative(startMs, endMs));
   const successes = periods(true);
-  const { slowest_ms, ...bars } = latencyBars(axis, successes);
-  const latency = successes.length > 0 ? [{ label: "latency", value: `max ${format("recovery", slowest_ms)}`, ...bars }] : [];
+  const { slowestMs, ...bars } = latencyBars(axis, successes);
+  const latency = successes.length > 0 ? [{ label: "latency", value: `max ${format("recovery", slowestMs)}`, ...bars }] : [];
   if (workload) return [...operationLanes(axis, workload), ...windowLanes(axis, workload), ...latency];
-  const completions = successes.map(({ to_ms }) => instant(to_ms));
+  const completions = successes.map(({ toMs }) => instant(toMs));
   return [...countLane(axis, "ok", "good", completions), ...countLane(axis, "failed", "doubt", periods(false)), ...latency];
 }
 
@@ -216,7 +211,7 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress
   const responded = ({ type, f, error }: ClientOperation) => type === "ok" || (type === "fail" && f === "cas" && error === undefined);
   const judged = operations.filter((operation) => responded(operation) || culprits.has(operation));
   const servers = new Set(judged.flatMap(({ node }) => node ?? []));
-  const where = ({ node }: ClientOperation) => (node && servers.size > 1 && servers.size <= SERVERS_MAX ? ` on ${node}` : "");
+  const where = ({ node }: ClientOperation) => (node && servers.size > 1 && servers.size <= MAX_SERVERS ? ` on ${node}` : "");
   const lanes = [...groupBy(judged, (operation) => `${culprits.get(operation) ?? "ok"}${where(operation)}`)]
     .map(([label, members]) => ({
       label,
@@ -228,14 +223,14 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress
   const unanswered = (type: ClientOperation["type"]) =>
     operations
       .filter((operation) => operation.type === type && !responded(operation) && !culprits.has(operation))
-      .map(({ invoked_ms, completed_ms }) => ({ from_ms: invoked_ms, to_ms: completed_ms }));
+      .map(({ invokedMs, completedMs }) => ({ fromMs: invokedMs, toMs: completedMs }));
   return [
     ...lanes.flatMap(({ label, members, isBad }) =>
       countLane(
         axis,
         label,
         isBad ? "bad" : "good",
-        members.map(({ completed_ms }) => instant(completed_ms)),
+        members.map(({ completedMs }) => instant(completedMs)),
       ),
     ),
     ...countLane(axis, "failed", "doubt", unanswered("fail")),
@@ -247,7 +242,7 @@ function windowLanes(axis: TimeAxis, { outage, lostWindow, anomalies }: Workload
   const lane = (label: string, tone: Tone, period: Period | undefined): Lane[] => {
     if (!period) return [];
     const shapes = `<rect class="fill-${tone}" ${axis.extent(period)} y="4" height="6" rx="1"/>`;
-    return [{ label, value: format("recovery", period.to_ms - period.from_ms), isBad: tone === "bad", height: 14, shapes }];
+    return [{ label, value: format("recovery", period.toMs - period.fromMs), isBad: tone === "bad", height: 14, shapes }];
   };
   return [
     ...lane("two primaries", "bad", anomalies.find(({ kind }) => kind === "two-primaries")?.period),
@@ -258,10 +253,10 @@ function windowLanes(axis: TimeAxis, { outage, lostWindow, anomalies }: Workload
 
 /** Probes run infrequently, so each result lasts until the next one. */
 function probeLane(axis: TimeAxis, { name, samples }: Series, relative: Relative): Lane {
-  const periods = samples.map(({ end_ms, error }, i) => ({ ...relative(end_ms, samples[i + 1]?.end_ms ?? Infinity), error }));
+  const periods = samples.map(({ endMs, error }, i) => ({ ...relative(endMs, samples[i + 1]?.endMs ?? Infinity), error }));
   const failures = periods.filter(({ error }) => error !== undefined);
   const { height, shapes } = strip(axis, "good", periods);
-  const hasFailed = failures.some(({ to_ms }) => to_ms > axis.from_ms);
+  const hasFailed = failures.some(({ toMs }) => toMs > axis.fromMs);
   const value = samples.at(-1)?.error ? "failing" : hasFailed ? "recovered" : "ok";
   return { label: name, value: samples.length > 0 ? value : "", height, shapes: shapes + strip(axis, "doubt", failures).shapes };
 }

@@ -44,27 +44,27 @@ export function culpritsOf({ kind, operations }: Anomaly): History {
   return kind === "two-primaries" ? [] : operations;
 }
 
-/** A header and at most `rows_max` operations, the first and the last ones. Columns that tell them no further apart are left out. */
-function rowsOf(anomaly: Anomaly, rows_max: number): { cells: string[]; isCulprit?: boolean }[] {
+/** A header and at most `maxRows` operations, the first and the last ones. Columns that tell them no further apart are left out. */
+function rowsOf(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit?: boolean }[] {
   const { operations, kind } = anomaly;
   const culprits = new Set(culpritsOf(anomaly));
   const hasKeys = operations.some(({ key }) => key !== operations[0]?.key);
   const hasServers = operations.some(({ node }) => node);
   const columns = (cells: string[]) => cells.filter((_, i) => (i !== 3 || hasKeys) && (i !== 6 || hasServers));
   const row = (operation: ClientOperation) => {
-    const { invoked_ms, completed_ms, client, key, type, error, node = "", term } = operation;
+    const { invokedMs, completedMs, client, key, type, error, node = "", term } = operation;
     const server = term === undefined ? node : `${node} (term ${term})`;
     const isCulprit = culprits.has(operation);
     const outcome = `${error ? `${type}: ${error}` : type}${isCulprit ? `, but ${kind.replace("-", " ")}` : ""}`;
     return {
-      cells: columns([seconds(invoked_ms), seconds(completed_ms), client, key, operationText(operation), outcome, server]),
+      cells: columns([seconds(invokedMs), seconds(completedMs), client, key, operationText(operation), outcome, server]),
       isCulprit,
     };
   };
-  const omitted = operations.length - rows_max;
+  const omitted = operations.length - maxRows;
   const rows =
     omitted > 1
-      ? [...operations.slice(0, rows_max / 2).map(row), { cells: [`… ${omitted} more`] }, ...operations.slice(-rows_max / 2).map(row)]
+      ? [...operations.slice(0, maxRows / 2).map(row), { cells: [`… ${omitted} more`] }, ...operations.slice(-maxRows / 2).map(row)]
       : operations.map(row);
   return [{ cells: columns(["Invoked", "Completed", "Client", "Key", "Operation", "Outcome", "Server"]) }, ...rows];
 }
@@ -88,8 +88,8 @@ export const anomaliesText = (runs: readonly RunResult[]): string =>
 /** @param withDetails whether to add a longer list, which is collapsed */
 export function anomalyHtml(anomaly: Anomaly, withDetails: boolean): string {
   const { summary, operations } = anomaly;
-  const tableOf = (rows_max: number) => {
-    const [head, ...rows] = rowsOf(anomaly, rows_max);
+  const tableOf = (maxRows: number) => {
+    const [head, ...rows] = rowsOf(anomaly, maxRows);
     const titles = head?.cells ?? [];
     const body = rows.map(({ cells, isCulprit }) => {
       if (cells.length === 1) return `<tr><td class="soft" colspan="${titles.length}">${e(cells.join())}</td></tr>`;

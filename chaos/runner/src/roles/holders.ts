@@ -36,7 +36,7 @@ type Finding = Pick<Observation, "holders" | "why">;
 
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 /** How many candidates a message quotes. */
-const FAILURES_MAX = 5;
+const MAX_FAILURES = 5;
 
 /** The pods that may hold a role, sorted by name. */
 export function candidatesOf(
@@ -84,7 +84,7 @@ async function byCommand(
   const failures = results.flatMap(({ pod, failure }) => (failure === undefined ? [] : [`${pod.metadata.name}: ${failure}`]));
   return {
     holders: results.filter(({ failure }) => failure === undefined).map(({ pod }) => pod),
-    why: [...failures.slice(0, FAILURES_MAX), ...(failures.length > FAILURES_MAX ? ["and more"] : [])].join("; "),
+    why: [...failures.slice(0, MAX_FAILURES), ...(failures.length > MAX_FAILURES ? ["and more"] : [])].join("; "),
   };
 }
 

@@ -108,13 +108,13 @@ test("the ready endpoint of a Service has the role", async () => {
 });
 
 test("a role must have a holder again after the faults", async () => {
-  const withVacancy = (vacant_ms: number) => {
+  const withVacancy = (vacantMs: number) => {
     const cluster = threePods();
     let primary = "web-1";
     cluster.exec = (pod) => ({ exitCode: pod === primary ? 0 : 1, output: "" });
     cluster.onFault = () => {
       primary = "";
-      cluster.later(vacant_ms, () => (primary = "web-2"));
+      cluster.later(vacantMs, () => (primary = "web-2"));
     };
     const roles = [{ name: "primary", labelSelector: "app=web", ...BY_COMMAND }];
     return cluster.run({ load: [], roles, faults: { entry: "a", templates: [pause("a")] }, expect: { recovery: "30s" } });
@@ -125,12 +125,12 @@ test("a role must have a holder again after the faults", async () => {
   assert.match(reasons.join(), /^after the faults, nobody holds the role primary/);
 });
 
-function untilFailover(changes: [at_ms: number, primaries: string[]][], template: object = pause("a")) {
+function untilFailover(changes: [atMs: number, primaries: string[]][], template: object = pause("a")) {
   const cluster = threePods();
   let primaries = ["web-1"];
   cluster.exec = (pod) => ({ exitCode: primaries.includes(pod) ? 0 : 1, output: "" });
   cluster.onFault = () => {
-    for (const [at_ms, pods] of changes) cluster.later(at_ms, () => (primaries = pods));
+    for (const [atMs, pods] of changes) cluster.later(atMs, () => (primaries = pods));
   };
   const roles = [{ name: "primary", labelSelector: "app=web", holders: "many", ...BY_COMMAND }];
   return cluster.run({ load: [], roles, faults: { entry: "a", templates: [{ ...template, deadline: "1m", untilFailover: "primary" }] } });
@@ -144,7 +144,7 @@ test("a fault with untilFailover lasts until another pod has held the role for t
   ]);
   const [{ events, observations } = assert.fail()] = runs;
   const healed = events.find(({ text }) => text.startsWith("healed")) ?? assert.fail();
-  assert.deepEqual([verdict, Math.floor((healed.at_ms - observations.injected_ms) / 1000)], ["passed", 24]);
+  assert.deepEqual([verdict, Math.floor((healed.atMs - observations.injectedMs) / 1000)], ["passed", 24]);
 });
 
 test("a fault with untilFailover proves nothing if the role stays where it is", async () => {

@@ -17,13 +17,13 @@ export interface RoleHistory {
 
 export interface RoleChange {
   /** When the check began that saw it, on the monotonic clock. It happened since the check before. */
-  at_ms: number;
+  atMs: number;
   /** The names of the pods; undefined if they couldn't be determined. */
   holders: string[] | undefined;
 }
 
 export interface RoleTrackerDeps extends HolderDeps {
-  progress: (text: string, at_ms: number) => void;
+  progress: (text: string, atMs: number) => void;
 }
 
 /** A fault can't start, because nobody holds a role or too many do. */
@@ -42,7 +42,7 @@ interface Tracked {
   role: Role;
   changes: RoleChange[];
   /** When the latest recorded check began. Checks overlap, and one that began earlier may end later. */
-  checked_ms: number;
+  checkedMs: number;
 }
 
 /** Records who holds the roles of an experiment, and resolves them for faults. */
@@ -51,7 +51,7 @@ export class RoleTracker {
   private readonly deps: RoleTrackerDeps;
 
   constructor(roles: readonly Role[], deps: RoleTrackerDeps) {
-    this.tracked = roles.map((role) => ({ role, changes: [], checked_ms: Number.NEGATIVE_INFINITY }));
+    this.tracked = roles.map((role) => ({ role, changes: [], checkedMs: Number.NEGATIVE_INFINITY }));
     this.deps = deps;
   }
 
@@ -77,14 +77,14 @@ export class RoleTracker {
     const { clock, progress } = this.deps;
     const needed = this.tracked.filter(({ role }) => names.includes(role.name));
     assert(needed.length === new Set(names).size, "a validated experiment defines the roles that it names");
-    const start_ms = clock.monotonic();
+    const startMs = clock.monotonic();
     for (let round = 0; ; round++) {
       const found = await Promise.all(needed.map(async (tracked) => ({ role: tracked.role, ...(await this.check(tracked)) })));
       const problems = found.flatMap(({ role, ...observation }) => problemOf(role, observation));
       if (problems.length === 0) return new Map(found.map(({ role, ...observation }) => [role.name, resolved(role, observation)]));
       for (const { role, text } of problems) {
         if (signal.aborted) throw new UnresolvedRoleError(text);
-        const hasTimedOut = clock.monotonic() - start_ms >= durationToMs(role.waitTimeout);
+        const hasTimedOut = clock.monotonic() - startMs >= durationToMs(role.waitTimeout);
         if (hasTimedOut) throw new UnresolvedRoleError(`after ${role.waitTimeout}, ${text}`);
         if (round === 0) progress(`waiting, because ${text}`, clock.monotonic());
       }
@@ -92,13 +92,13 @@ export class RoleTracker {
     }
   }
 
-  /** Waits until every role has the right number of holders. Resolves to what is still wrong after `limit_ms`, or when `signal` aborts. */
-  async waitUntilHeld(limit_ms: number, signal: AbortSignal): Promise<string[]> {
+  /** Waits until every role has the right number of holders. Resolves to what is still wrong after `limitMs`, or when `signal` aborts. */
+  async waitUntilHeld(limitMs: number, signal: AbortSignal): Promise<string[]> {
     const { clock } = this.deps;
-    for (const end_ms = clock.monotonic() + limit_ms; ; await sleep(clock, RECOVERY_POLL_MS, signal)) {
+    for (const endMs = clock.monotonic() + limitMs; ; await sleep(clock, RECOVERY_POLL_MS, signal)) {
       const problems = await Promise.all(this.tracked.map(async (tracked) => problemOf(tracked.role, await this.check(tracked))));
       const texts = problems.flat().map(({ text }) => text);
-      if (texts.length === 0 || signal.aborted || clock.monotonic() >= end_ms) return texts;
+      if (texts.length === 0 || signal.aborted || clock.monotonic() >= endMs) return texts;
     }
   }
 
@@ -111,10 +111,10 @@ export class RoleTracker {
     assert(tracked, "a validated experiment defines the roles that it names");
     const holders = () => tracked.changes.at(-1)?.holders ?? [];
     const former = holders();
-    let since_ms: number | undefined;
+    let sinceMs: number | undefined;
     for (; !signal.aborted; await sleep(this.deps.clock, RETRY_MS, signal)) {
-      since_ms = holders().some((pod) => !former.includes(pod)) ? (since_ms ?? tracked.checked_ms) : undefined;
-      if (since_ms !== undefined && tracked.checked_ms - since_ms >= FAILOVER_HOLD_MS) return true;
+      sinceMs = holders().some((pod) => !former.includes(pod)) ? (sinceMs ?? tracked.checkedMs) : undefined;
+      if (sinceMs !== undefined && tracked.checkedMs - sinceMs >= FAILOVER_HOLD_MS) return true;
     }
     return false;
   }
@@ -142,15 +142,15 @@ export class RoleTracker {
 
   private async check(tracked: Tracked, deps: HolderDeps = this.deps): Promise<Observation> {
     const { role, changes } = tracked;
-    const at_ms = this.deps.clock.monotonic();
+    const atMs = this.deps.clock.monotonic();
     const observation = await observe(role, deps);
-    if (at_ms < tracked.checked_ms) return observation;
-    tracked.checked_ms = at_ms;
+    if (atMs < tracked.checkedMs) return observation;
+    tracked.checkedMs = atMs;
     const holders = observation.holders?.map(({ metadata }) => metadata.name);
     const last = changes.at(-1);
     if (last && last.holders?.join() === holders?.join()) return observation;
-    changes.push({ at_ms, holders });
-    this.deps.progress(`role ${role.name}: ${holdersText(holders)}`, at_ms);
+    changes.push({ atMs, holders });
+    this.deps.progress(`role ${role.name}: ${holdersText(holders)}`, atMs);
     return observation;
   }
 }

@@ -8,7 +8,7 @@ import { tryOnce } from "../watch/repeat.ts";
 interface Deps {
   clock: Clock;
   requests: Pick<RequestDeps, "env">;
-  progress: (text: string, at_ms: number) => void;
+  progress: (text: string, atMs: number) => void;
   signal: AbortSignal;
 }
 

@@ -20,13 +20,13 @@ export interface Control {
   leader(component: string): Promise<string>;
   /** Warms up fault injection, so that a fault injected within the next minute starts immediately. */
   prepareFaults(): Promise<void>;
-  inject(fault: Fault, owner: string, lease_ms: number): Promise<ActiveFault>;
+  inject(fault: Fault, owner: string, leaseMs: number): Promise<ActiveFault>;
   /** Injects a fault and heals it at once. @throws Error if it had no effect */
   injectOnce(fault: Fault): Promise<{ message: string; atMs: number }>;
   /**
    * Resolves to "lost" if flotillad no longer has the fault, for example because it was killed, and to "healed" if it was healed manually.
    */
-  renew(id: string, lease_ms: number): Promise<ActiveFault | "lost" | "healed">;
+  renew(id: string, leaseMs: number): Promise<ActiveFault | "lost" | "healed">;
   heal(id: string): Promise<ActiveFault | undefined>;
   /** Heals all faults of an owner, which may be those of an earlier process. */
   healOwned(owner: string): Promise<void>;
@@ -58,7 +58,7 @@ const RESTORE_TIMEOUT_MS = 600_000;
 
 export function connectControl(socket: string, clock: Clock, restores?: RestorePolicy): Control {
   const channel = new Channel(`unix://${socket}`, { clock });
-  const options = { timeout_ms: TIMEOUT_MS };
+  const options = { timeoutMs: TIMEOUT_MS };
   const classifyError = (error: unknown): "lost" | "healed" => {
     if (error instanceof RpcError && error.code === Code.NOT_FOUND) return "lost";
     if (error instanceof RpcError && error.code === Code.ABORTED) return "healed";
@@ -93,7 +93,7 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
     openTunnel: async (address) => (await channel.call(ControlService.openTunnel, { address }, options)).socket,
     agentSocket: async (node) => (await channel.call(ControlService.nodeShell, { node }, options)).agentSocket,
     etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
-    execInPod: (request) => channel.call(ControlService.execInPod, request, { timeout_ms: request.timeoutMs + TIMEOUT_MS }),
+    execInPod: (request) => channel.call(ControlService.execInPod, request, { timeoutMs: request.timeoutMs + TIMEOUT_MS }),
     async saveSnapshot(name, signal) {
       for await (const _ of channel.replies(ControlService.saveSnapshot, { name, skipExternalVolumes: false }, { signal }));
     },

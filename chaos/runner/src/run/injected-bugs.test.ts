@@ -51,32 +51,32 @@ const run = (cluster: SimulatedCluster, spec: object, expect: object = {}) =>
   cluster.run({ load: [], faults: serial(pause("worker1")), expect: { recovery: "10s", ...expect }, ...spec });
 
 /** Returns a function that reports whether the outage that starts with the fault is ongoing. */
-function outage(cluster: SimulatedCluster, length_ms: number): () => boolean {
-  let end_ms = 0;
+function outage(cluster: SimulatedCluster, lengthMs: number): () => boolean {
+  let endMs = 0;
   cluster.onFault = () => {
-    end_ms = cluster.clock.monotonic() + length_ms;
+    endMs = cluster.clock.monotonic() + lengthMs;
   };
-  return () => cluster.clock.monotonic() < end_ms;
+  return () => cluster.clock.monotonic() < endMs;
 }
 
-function httpOutage(cluster: SimulatedCluster, length_ms: number): void {
-  const isDown = outage(cluster, length_ms);
+function httpOutage(cluster: SimulatedCluster, lengthMs: number): void {
+  const isDown = outage(cluster, lengthMs);
   cluster.serve = () => (isDown() ? { status: 503, body: "no backend" } : { status: 200 });
 }
 
-function replacePods(cluster: SimulatedCluster, ...delays_ms: number[]): void {
+function replacePods(cluster: SimulatedCluster, ...delaysMs: number[]): void {
   cluster.onFault = () => {
-    const delay_ms = delays_ms.shift();
-    if (delay_ms !== undefined) cluster.later(delay_ms, () => cluster.addPod(`web-at-${cluster.clock.monotonic()}`));
+    const delayMs = delaysMs.shift();
+    if (delayMs !== undefined) cluster.later(delayMs, () => cluster.addPod(`web-at-${cluster.clock.monotonic()}`));
   };
 }
 
-function losesData(cluster: SimulatedCluster, isBroken: boolean, delay_ms = 1): void {
+function losesData(cluster: SimulatedCluster, isBroken: boolean, delayMs = 1): void {
   cluster.serve = () => {
     const isLost = isBroken && cluster.state === "healed";
     return isLost
-      ? { status: 500, body: "lost 443 of 570 <acknowledged> writes\nPASSED\n\u0000\u001b[31m", delay_ms }
-      : { status: 200, delay_ms };
+      ? { status: 500, body: "lost 443 of 570 <acknowledged> writes\nPASSED\n\u0000\u001b[31m", delayMs }
+      : { status: 200, delayMs };
   };
 }
 
@@ -105,7 +105,7 @@ const slowResponses = (percentile: number): InjectedBug => ({
   spec: { load: [customers] },
   expect: { [`latencyP${percentile}`]: "500ms" },
   injectBug(cluster, isBroken) {
-    cluster.serve = () => ({ status: 200, delay_ms: isBroken && cluster.state !== "untouched" ? 900 : 100 });
+    cluster.serve = () => ({ status: 200, delayMs: isBroken && cluster.state !== "untouched" ? 900 : 100 });
   },
   reason: new RegExp(`^latency \\(p${percentile}\\): 900 ms, and the limit is 500 ms`),
 });
@@ -200,7 +200,7 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
       cluster.onFault = () => {
         hangs = isBroken ? 1 : 0;
       };
-      cluster.serve = () => ({ status: 200, delay_ms: hangs-- > 0 ? 60_000 : 1 });
+      cluster.serve = () => ({ status: 200, delayMs: hangs-- > 0 ? 60_000 : 1 });
     },
     reason: /failed requests: 1,/,
   },
@@ -241,7 +241,7 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     injectBug(cluster, isBroken) {
       const isDown = outage(cluster, isBroken ? 5000 : 500);
       let count = 0;
-      cluster.serve = () => ({ status: 200, delay_ms: isDown() && count++ % 3 === 0 ? 60_000 : 1 });
+      cluster.serve = () => ({ status: 200, delayMs: isDown() && count++ % 3 === 0 ? 60_000 : 1 });
     },
     reason: /^error rate: 1\d(\.\d)?%, and the limit is 5% \(3\d of \d+ HTTP requests of the load customers on [-\w]+ connections\)$/,
   },
@@ -304,7 +304,7 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     spec: { steadyState: [probe({ timeout: "20s" })] },
     injectBug(cluster, isBroken) {
       const isAlive = outage(cluster, 6000);
-      cluster.serve = () => ({ status: 200, delay_ms: isBroken && cluster.state === "healed" && !isAlive() ? 60_000 : 1 });
+      cluster.serve = () => ({ status: 200, delayMs: isBroken && cluster.state === "healed" && !isAlive() ? 60_000 : 1 });
     },
     reason: /probe checker still fails after the faults: no response within 20000 ms/,
   },
@@ -483,11 +483,11 @@ test("aborted: a fault on a leader can't be injected", async () => {
 });
 
 test("aborted: the run is interrupted, whenever that happens", async () => {
-  for (const at_ms of [0, 1000, 4000, 8000]) {
+  for (const atMs of [0, 1000, 4000, 8000]) {
     const cluster = new SimulatedCluster();
-    cluster.later(at_ms, () => cluster.interrupt.abort());
+    cluster.later(atMs, () => cluster.interrupt.abort());
     const { verdict, reasons } = await run(cluster, {});
-    assert.deepEqual([verdict, reasons], ["aborted", ["interrupted"]], `at ${at_ms} ms`);
+    assert.deepEqual([verdict, reasons], ["aborted", ["interrupted"]], `at ${atMs} ms`);
     assert.notEqual(cluster.state, "faulty");
   }
 });
@@ -546,14 +546,14 @@ test("an expected alert is inconclusive unless Prometheus shows that the fault h
 
 test("a probe that fails briefly while an alert is awaited gets time to recover", async () => {
   const cluster = new SimulatedCluster();
-  let sinceFault_ms = () => 0;
+  let sinceFaultMs = () => 0;
   cluster.onFault = () => {
-    const start_ms = cluster.clock.monotonic();
-    sinceFault_ms = () => cluster.clock.monotonic() - start_ms;
+    const startMs = cluster.clock.monotonic();
+    sinceFaultMs = () => cluster.clock.monotonic() - startMs;
   };
   cluster.serve = (path) => {
-    if (path.includes("/rules")) return alertRules(sinceFault_ms() > 15_000 ? "firing" : "inactive");
-    return { status: sinceFault_ms() > 14_000 && sinceFault_ms() < 18_000 ? 503 : 200 };
+    if (path.includes("/rules")) return alertRules(sinceFaultMs() > 15_000 ? "firing" : "inactive");
+    return { status: sinceFaultMs() > 14_000 && sinceFaultMs() < 18_000 ? 503 : 200 };
   };
   const { verdict, reasons } = await run(cluster, { steadyState: [probe()] }, { alerts, recovery: "1m" });
   assert.deepEqual([verdict, reasons], ["passed", []]);

@@ -46,7 +46,7 @@ export class LeasedFault {
   }
 
   /** Unix time at which the fault began to take effect. */
-  get since_ms(): number {
+  get sinceMs(): number {
     return this.last.sinceMs;
   }
 

@@ -70,9 +70,9 @@ export async function preparePods(
     held.push(preparation);
     if (!preparation.tookEffect) continue;
     progress(`${idOf(pod)}: ${preparation.effect}`);
-    const deadline_ms = clock.monotonic() + READY_TIMEOUT_MS;
+    const deadlineMs = clock.monotonic() + READY_TIMEOUT_MS;
     while (isReady(before) && !(isReady(current()) && containerIds(current()) !== containerIds(before))) {
-      if (clock.monotonic() > deadline_ms) throw new Error(`${idOf(pod)} did not become ready again after it was prepared for the faults`);
+      if (clock.monotonic() > deadlineMs) throw new Error(`${idOf(pod)} did not become ready again after it was prepared for the faults`);
       await sleep(clock, POLL_INTERVAL_MS, signal);
       signal.throwIfAborted();
     }

@@ -25,7 +25,7 @@ export interface ProbeRunnerDeps extends ProbeCaches {
   control: Control;
   requests: RequestDeps;
   /** Called when a load or probe begins to fail, or works again. */
-  onChange: (text: string, at_ms: number) => void;
+  onChange: (text: string, atMs: number) => void;
 }
 
 /** Runs all loads and probes of an experiment, and keeps their results. */
@@ -37,7 +37,7 @@ export class ProbeRunner {
   private readonly loops: Promise<void>[] = [];
   private readonly clients: LoadClient[] = [];
   /** The start time of each request in flight. */
-  private readonly waitingSince_ms = new Map<unknown, number>();
+  private readonly waitingSinceMs = new Map<unknown, number>();
   private readonly skips: { atMs: number; count: number }[] = [];
   private readonly histories: { check(): Promise<HistoryResult> }[] = [];
 
@@ -51,11 +51,11 @@ export class ProbeRunner {
     const { spec, metadata } = experiment;
     for (const probe of spec.steadyState) {
       const record = this.add({ name: probe.name, kind: "probe", phases: probe.when });
-      const period_ms = durationToMs(probe.interval);
+      const periodMs = durationToMs(probe.interval);
       this.loop(await probeAttempt(probe, requests, this.deps), record, {
-        period_ms,
-        timeout_ms: durationToMs(probe.timeout),
-        speedUp: { signal: this.recovering.signal, period_ms: Math.min(period_ms, HOLD_MS) },
+        periodMs,
+        timeoutMs: durationToMs(probe.timeout),
+        speedUp: { signal: this.recovering.signal, periodMs: Math.min(periodMs, HOLD_MS) },
         cancelAtEnd: true,
       });
     }
@@ -77,11 +77,11 @@ export class ProbeRunner {
   /** Repeats the attempts of a load's or workload's clients at its rate, until `stop`. */
   runClients(kind: Series["kind"], { name, perSecond, timeout }: Pick<Load, "name" | "perSecond" | "timeout">, attempts: Attempt[]): void {
     const record = kind === "workload" ? this.addIntermittent({ name, kind }) : this.add({ name, kind });
-    const options = { period_ms: (1000 * attempts.length) / perSecond, timeout_ms: durationToMs(timeout) };
+    const options = { periodMs: (1000 * attempts.length) / perSecond, timeoutMs: durationToMs(timeout) };
     for (const attempt of attempts) {
-      const onStart = (start_ms: number) => void this.waitingSince_ms.set(attempt, start_ms);
+      const onStart = (startMs: number) => void this.waitingSinceMs.set(attempt, startMs);
       const onEnd = (sample: Sample) => {
-        this.waitingSince_ms.delete(attempt);
+        this.waitingSinceMs.delete(attempt);
         record(sample);
       };
       this.loop(attempt, onEnd, { ...options, onStart });
@@ -89,8 +89,8 @@ export class ProbeRunner {
   }
 
   /** The start time of the oldest in-flight load request; Infinity if there is none. */
-  oldestPending_ms(): number {
-    return Math.min(...this.waitingSince_ms.values());
+  oldestPendingMs(): number {
+    return Math.min(...this.waitingSinceMs.values());
   }
 
   /** Reports the HTTP requests that weren't sent since this time. An outage may have gone unnoticed then. */
@@ -107,9 +107,9 @@ export class ProbeRunner {
   }
 
   /** The maximum staleness of a cached API read since the fault started; undefined if there were none. */
-  maxStaleness(since_ms: number): number | undefined {
-    const cachedReads = this.clients.flatMap(({ cachedReads = [] }) => cachedReads).filter(({ at_ms }) => at_ms >= since_ms);
-    return cachedReads.length > 0 ? cachedReads.reduce((oldest, { age_ms }) => Math.max(oldest, age_ms), 0) : undefined;
+  maxStaleness(sinceMs: number): number | undefined {
+    const cachedReads = this.clients.flatMap(({ cachedReads = [] }) => cachedReads).filter(({ atMs }) => atMs >= sinceMs);
+    return cachedReads.length > 0 ? cachedReads.reduce((oldest, { ageMs }) => Math.max(oldest, ageMs), 0) : undefined;
   }
 
   async stop(): Promise<void> {
@@ -174,9 +174,9 @@ export class ProbeRunner {
         const { record } = turns[0]!;
 
         const request = Symbol();
-        this.waitingSince_ms.set(request, scheduledMs);
+        this.waitingSinceMs.set(request, scheduledMs);
         return (sample: Sample) => {
-          this.waitingSince_ms.delete(request);
+          this.waitingSinceMs.delete(request);
           record(sample);
         };
       },
@@ -193,7 +193,7 @@ export class ProbeRunner {
   /** Successes and failures alternate while one pod is down or transactions conflict, so failures that are close together are one event. */
   private addIntermittent(description: Omit<Series, "samples">): (sample: Sample) => void {
     const record = this.add(description, false);
-    const announce = (text: string, { end_ms }: Sample) => this.deps.onChange(`${seriesLabel(description)}: ${text}`, end_ms);
+    const announce = (text: string, { endMs }: Sample) => this.deps.onChange(`${seriesLabel(description)}: ${text}`, endMs);
     let outage: { failed: number; last: Sample } | undefined;
 
     return (sample) => {
@@ -203,7 +203,7 @@ export class ProbeRunner {
         if (!outage) announce(`${sample.error}`, sample);
         else if (outage.failed > 1) delete outage.last.output;
         outage = { failed: (outage?.failed ?? 0) + 1, last: sample };
-      } else if (outage && sample.end_ms >= outage.last.end_ms + HOLD_MS) {
+      } else if (outage && sample.endMs >= outage.last.endMs + HOLD_MS) {
         announce(`has worked for ${HOLD_MS / 1000} s, after ${outage.failed} failed`, sample);
         outage = undefined;
       }
@@ -215,12 +215,12 @@ export class ProbeRunner {
     const samples: Sample[] = [];
     this.series.push({ ...description, samples });
     return (sample) => {
-      const before = samples.findLast(({ start_ms }) => start_ms <= sample.start_ms) ?? samples.at(-1);
+      const before = samples.findLast(({ startMs }) => startMs <= sample.startMs) ?? samples.at(-1);
       if (sample.error && samples.at(-2)?.error) delete samples.at(-1)?.output;
       samples.push(sample);
       if (!reportsChanges) return;
-      if (sample.error && !before?.error) this.deps.onChange(`${name}: ${sample.error}`, sample.end_ms);
-      if (!sample.error && before?.error) this.deps.onChange(`${name}: works again`, sample.end_ms);
+      if (sample.error && !before?.error) this.deps.onChange(`${name}: ${sample.error}`, sample.endMs);
+      if (!sample.error && before?.error) this.deps.onChange(`${name}: works again`, sample.endMs);
     };
   }
 

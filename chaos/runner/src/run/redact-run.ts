@@ -1,7 +1,7 @@
 import type { Anomaly, ClientOperation } from "@flotilla/checkers";
 import type { Finding, RunResult, WorkloadResult } from "../measure/verdict.ts";
 
-type Quoting = Pick<RunResult, "findings" | "workloads" | "aborted"> & { events: { at_ms: number; text: string; mark: boolean }[] };
+type Quoting = Pick<RunResult, "findings" | "workloads" | "aborted"> & { events: { atMs: number; text: string; mark: boolean }[] };
 
 /** Returns the results that quote a client, a probe or a check, with all of that redacted. */
 export function redactResults({ findings, workloads, aborted, events }: Quoting, redact: (text: string) => string): Quoting {

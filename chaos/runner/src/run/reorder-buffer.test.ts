@@ -7,11 +7,11 @@ test("events that are reported late are still printed in chronological order", (
   const clock = new FakeClock();
   const printed: string[] = [];
   const lines = new ReorderBuffer(clock, (text) => printed.push(text));
-  const start_ms = clock.monotonic();
+  const startMs = clock.monotonic();
   clock.advance(300);
-  lines.add("cp2 leads", start_ms + 300);
+  lines.add("cp2 leads", startMs + 300);
   clock.advance(200);
-  lines.add("cp1 was killed", start_ms + 100);
+  lines.add("cp1 was killed", startMs + 100);
   assert.deepEqual(printed, []);
   clock.advance(300);
   assert.deepEqual(printed, ["cp1 was killed", "cp2 leads"]);

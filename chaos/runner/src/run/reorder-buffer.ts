@@ -9,18 +9,18 @@ const WAIT_MS = 500;
 /** Prints lines in chronological order. */
 export class ReorderBuffer {
   private readonly clock: Clock;
-  private readonly print: (text: string, at_ms: number) => void;
-  private waiting: { text: string; at_ms: number }[] = [];
+  private readonly print: (text: string, atMs: number) => void;
+  private waiting: { text: string; atMs: number }[] = [];
   private timer: Timer | undefined;
 
-  constructor(clock: Clock, print: (text: string, at_ms: number) => void) {
+  constructor(clock: Clock, print: (text: string, atMs: number) => void) {
     this.clock = clock;
     this.print = print;
   }
 
-  /** @param at_ms when it happened, on the monotonic clock */
-  add(text: string, at_ms: number): void {
-    this.waiting.push({ text, at_ms });
+  /** @param atMs when it happened, on the monotonic clock */
+  add(text: string, atMs: number): void {
+    this.waiting.push({ text, atMs });
     this.timer ??= this.clock.setTimeout(() => this.flushUntil(this.clock.monotonic() - WAIT_MS), WAIT_MS);
   }
 
@@ -30,13 +30,13 @@ export class ReorderBuffer {
     this.flushUntil(Number.POSITIVE_INFINITY);
   }
 
-  private flushUntil(until_ms: number): void {
+  private flushUntil(untilMs: number): void {
     this.timer = undefined;
-    this.waiting.sort((a, b) => a.at_ms - b.at_ms);
-    const later = this.waiting.findIndex(({ at_ms }) => at_ms > until_ms);
+    this.waiting.sort((a, b) => a.atMs - b.atMs);
+    const later = this.waiting.findIndex(({ atMs }) => atMs > untilMs);
     const ready = this.waiting.splice(0, later < 0 ? this.waiting.length : later);
-    for (const { text, at_ms } of ready) this.print(text, at_ms);
+    for (const { text, atMs } of ready) this.print(text, atMs);
     const [next] = this.waiting;
-    if (next) this.timer = this.clock.setTimeout(() => this.flushUntil(this.clock.monotonic() - WAIT_MS), next.at_ms - until_ms);
+    if (next) this.timer = this.clock.setTimeout(() => this.flushUntil(this.clock.monotonic() - WAIT_MS), next.atMs - untilMs);
   }
 }

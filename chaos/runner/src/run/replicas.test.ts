@@ -164,7 +164,7 @@ test("the time with two primaries is the database's own", async () => {
 
   const [{ summary, period } = assert.fail()] = (await db.run({ singlePrimary: true })).workloads[0]?.anomalies ?? [];
   assert.match(summary, /^db-0 and db-1 both acknowledged/);
-  assertNear(period && period.to_ms - period.from_ms, FAULT_MS);
+  assertNear(period && period.toMs - period.fromMs, FAULT_MS);
 });
 
 test("the number and age of stale reads are the database's own, and a register claims no RPO", async () => {

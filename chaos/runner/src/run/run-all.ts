@@ -31,11 +31,11 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
   for (let i = 0; i < spec.runs && !runs.at(-1)?.aborted; i++) {
     const seed = first + i;
     if (spec.runs > 1) deps.print(`Run ${i + 1} of ${spec.runs}, seed ${seed}\n`);
-    const began_ms = deps.clock.monotonic();
-    const lines = new ReorderBuffer(deps.clock, (text, at_ms) => {
-      deps.print(`  ${((at_ms - began_ms) / 1000).toFixed(3).padStart(8)} s  ${text}\n`);
+    const beganMs = deps.clock.monotonic();
+    const lines = new ReorderBuffer(deps.clock, (text, atMs) => {
+      deps.print(`  ${((atMs - beganMs) / 1000).toFixed(3).padStart(8)} s  ${text}\n`);
     });
-    const progress = (text: string, at_ms: number) => lines.add(text, at_ms);
+    const progress = (text: string, atMs: number) => lines.add(text, atMs);
     runs.push(await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), progress }).finally(() => lines.flush()));
   }
   const evaluations = runs.map((run) => evaluateRun(run, spec.expect));

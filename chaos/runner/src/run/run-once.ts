@@ -41,8 +41,8 @@ export interface RunDeps {
   privilegedRoles?: readonly string[];
   /** Measures the host's CPU load. */
   cpuStats: CpuStats;
-  /** Reports progress to the user. `at_ms` is on the monotonic clock. */
-  progress: (text: string, at_ms: number) => void;
+  /** Reports progress to the user. `atMs` is on the monotonic clock. */
+  progress: (text: string, atMs: number) => void;
   /** Called when a run starts, with a function that returns what is known of it so far. */
   onStart?: (progress: () => RunProgress) => void;
   /** Aborts when the user interrupts the run. */
@@ -53,7 +53,7 @@ export interface RunDeps {
 export interface Run extends RunResult {
   observations: Observations;
   /** Events with `mark` are drawn in the timeline. The others only note that a load or probe started failing or recovered. */
-  events: { at_ms: number; text: string; mark: boolean }[];
+  events: { atMs: number; text: string; mark: boolean }[];
   roles: RoleHistory[];
   faults: readonly FaultPeriod[];
   evidence: Evidence;
@@ -61,9 +61,9 @@ export interface Run extends RunResult {
   redact: (text: string) => string;
 }
 
-/** What a run's timeline shows. Before the first fault, `injected_ms` is the start of the run. */
+/** What a run's timeline shows. Before the first fault, `injectedMs` is the start of the run. */
 export interface RunProgress extends Pick<Run, "events" | "roles" | "faults"> {
-  observations: Pick<Observations, "injected_ms" | "end_ms" | "series"> & { steadyMs?: number };
+  observations: Pick<Observations, "injectedMs" | "endMs" | "series"> & { steadyMs?: number };
   workloads: readonly WorkloadProgress[];
 }
 
@@ -90,11 +90,11 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const view = new ClusterView(deps);
   const collector = new EvidenceCollector(deps, experiment, view.pods, view.nodes.lister);
   const { redact } = collector;
-  const recordEvent = (mark: boolean) => (text: string, at_ms: number) => {
-    events.push({ at_ms, text: redact(text), mark });
-    deps.progress(redact(text), at_ms);
+  const recordEvent = (mark: boolean) => (text: string, atMs: number) => {
+    events.push({ atMs, text: redact(text), mark });
+    deps.progress(redact(text), atMs);
   };
-  const progress = (text: string, at_ms = clock.monotonic()) => recordEvent(true)(text, at_ms);
+  const progress = (text: string, atMs = clock.monotonic()) => recordEvent(true)(text, atMs);
   const runFinished = new AbortController();
   const probeRunner = new ProbeRunner({ ...deps, nodes: view.nodes.lister, stalePods: view.stalePods, onChange: recordEvent(false) });
   const etcdLeader = () => control.leader("etcd");
@@ -130,7 +130,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
     steadyMs = clock.monotonic();
-    const alertDeps = { ...deps, progress, injected_ms: () => observer.injected_ms, signal: AbortSignal.any([signal, runFinished.signal]) };
+    const alertDeps = { ...deps, progress, injectedMs: () => observer.injectedMs, signal: AbortSignal.any([signal, runFinished.signal]) };
     const alerts = (spec.expect.alerts ?? []).map((alert) => new AlertWatch(alert, alertDeps));
     for (const alert of alerts) await alert.prepare();
     trackingRoles = roleTracker.run(runFinished.signal);
@@ -143,7 +143,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
       collector.addTarget(injection);
       return workloads.observe(injection, await observeInjection(injection, observer, load));
     };
-    const hasInjected = () => observer.injected_ms !== undefined;
+    const hasInjected = () => observer.injectedMs !== undefined;
     const steps = { clock, control, requests: deps.requests, context, hasInjected, onInjection, progress, report, signal: flow, owner };
     const waitForFailover: StepDeps["waitForFailover"] = (role, until) => roleTracker.waitForFailover(role, until);
     const result = await runWorkflow(spec.faults, { ...steps, waitForFailover }).finally(() => workflowFinished.abort());
@@ -151,7 +151,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
     const unheld = roleTracker.waitUntilHeld(durationToMs(spec.expect.recovery), signal);
-    const wasSustained = proofs.some(({ heal_ms }) => heal_ms !== undefined);
+    const wasSustained = proofs.some(({ healMs }) => healMs !== undefined);
     const alerted = Promise.all(alerts.map((alert) => alert.result()));
     const waits = { ...deps, progress, alerted, steadyMs };
     recovery = await awaitRecovery(spec.expect.recovery, wasSustained, probeRunner, observer, waits, runFinished.signal);
@@ -175,35 +175,35 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   await Promise.all(preparations.map((preparation) => preparation.release()));
   await trackingRoles;
   const roles = roleTracker.histories();
-  events.sort((a, b) => a.at_ms - b.at_ms);
+  events.sort((a, b) => a.atMs - b.atMs);
   const measured = measureRun(observations, observer, spec.expect, checked.metrics);
-  const evidence = await collector.finish(momentsOf(observations.injected_ms, checked.results, events));
-  const results = { seed, ...measured, waited_ms: observations.waited_ms, proofs, lostWrites, stuck: recovery?.stuck ?? [], histories };
+  const evidence = await collector.finish(momentsOf(observations.injectedMs, checked.results, events));
+  const results = { seed, ...measured, waitedMs: observations.waitedMs, proofs, lostWrites, stuck: recovery?.stuck ?? [], histories };
   const redacted = redactResults({ findings, workloads: checked.results, aborted, events }, redact);
   return { ...results, ...redacted, load: load.summary(), observations, roles, faults: workloads.faults, evidence, redact };
 }
 
 function measureRun(observations: Observations, observer: RecoveryObserver, expect: Expectations, ofWorkloads: Metrics): RequestMetrics {
   const { metrics, sources } = measureRequests(observations, expect);
-  if (observer.injected_ms === undefined) return { metrics, sources };
+  if (observer.injectedMs === undefined) return { metrics, sources };
 
   return { metrics: { ...measure(observations), ...metrics, ...observer.nodeMetrics(expect), ...ofWorkloads }, sources };
 }
 
 /** Collects what was observed. In a run without a fault, the time of the fault is the end. */
 async function observationsUntil(
-  end_ms: number,
+  endMs: number,
   steadyMs: number | undefined,
   probeRunner: ProbeRunner,
   observer: RecoveryObserver,
 ): Promise<Observations> {
-  const injected_ms = observer.injected_ms ?? end_ms;
+  const injectedMs = observer.injectedMs ?? endMs;
   return {
-    steadyMs: steadyMs ?? end_ms,
-    injected_ms,
-    end_ms,
+    steadyMs: steadyMs ?? endMs,
+    injectedMs,
+    endMs,
     series: probeRunner.series,
-    oldest_ms: probeRunner.maxStaleness(injected_ms),
+    oldestMs: probeRunner.maxStaleness(injectedMs),
     ...(await observer.results()),
   };
 }
@@ -217,10 +217,10 @@ function findLostWrites(probeRunner: ProbeRunner, report: (finding: Finding) => 
 }
 
 /** The times around which logs are of interest, on the monotonic clock. */
-function momentsOf(injected_ms: number, workloads: readonly WorkloadProgress[], events: Run["events"]): number[] {
-  const periods = workloads.flatMap(({ anomalies }) => anomalies.flatMap(({ period }) => (period ? [period.from_ms, period.to_ms] : [])));
-  const marks = events.filter(({ mark, at_ms }) => mark && at_ms >= injected_ms).map(({ at_ms }) => at_ms);
-  return [injected_ms, ...periods.map((at_ms) => injected_ms + at_ms), ...marks];
+function momentsOf(injectedMs: number, workloads: readonly WorkloadProgress[], events: Run["events"]): number[] {
+  const periods = workloads.flatMap(({ anomalies }) => anomalies.flatMap(({ period }) => (period ? [period.fromMs, period.toMs] : [])));
+  const marks = events.filter(({ mark, atMs }) => mark && atMs >= injectedMs).map(({ atMs }) => atMs);
+  return [injectedMs, ...periods.map((atMs) => injectedMs + atMs), ...marks];
 }
 
 interface Recorders {
@@ -232,15 +232,15 @@ interface Recorders {
 }
 
 function progressOf(clock: Clock, { events, series, observer, roleTracker, workloads }: Recorders): () => RunProgress {
-  const start_ms = clock.monotonic();
+  const startMs = clock.monotonic();
   return () => {
-    const injected_ms = observer.injected_ms ?? start_ms;
+    const injectedMs = observer.injectedMs ?? startMs;
     return {
-      observations: { injected_ms, end_ms: clock.monotonic(), series },
-      events: events.toSorted((a, b) => a.at_ms - b.at_ms),
+      observations: { injectedMs, endMs: clock.monotonic(), series },
+      events: events.toSorted((a, b) => a.atMs - b.atMs),
       roles: roleTracker.histories(),
       faults: workloads.faults,
-      workloads: workloads.progress(injected_ms),
+      workloads: workloads.progress(injectedMs),
     };
   };
 }
@@ -269,26 +269,26 @@ async function awaitRecovery(
   runFinished: AbortSignal,
 ): Promise<Recovery> {
   const { series } = probeRunner;
-  const ended_ms = clock.monotonic();
+  const endedMs = clock.monotonic();
   probeRunner.faultsEnded();
-  const limit_ms = durationToMs(limit);
+  const limitMs = durationToMs(limit);
   // Recovery and the steady state share one timeout.
-  await Promise.race([observer.results(), sleep(clock, limit_ms, signal, runFinished)]);
+  await Promise.race([observer.results(), sleep(clock, limitMs, signal, runFinished)]);
   // The probes keep running until the expected alerts are decided, so the steady state must be proved after that.
   await alerted;
-  const judged = () => series.map((each) => omitOrdinaryFailures(each, steadyMs, ended_ms));
-  const decide = () => afterFaults(judged(), ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
+  const judged = () => series.map((each) => omitOrdinaryFailures(each, steadyMs, endedMs));
+  const decide = () => afterFaults(judged(), endedMs, endedMs + limitMs, clock.monotonic(), probeRunner.oldestPendingMs());
   const unrecovered = await poll(decide, clock, signal);
   const stuck = observer.stuck();
   const problems = unrecovered.map(({ reason }) => reason);
   if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
   if (problems.length > 0) progress(`not recovered after ${limit}: ${problems.join("; ")}`);
-  const first_ms = observer.injected_ms ?? ended_ms;
-  const unobserved = wasSustained ? unobservedDuring(series, first_ms, ended_ms) : [];
+  const firstMs = observer.injectedMs ?? endedMs;
+  const unobserved = wasSustained ? unobservedDuring(series, firstMs, endedMs) : [];
   return {
     isSteady: unrecovered.length === 0,
-    faultsEndedMs: ended_ms,
-    findings: [...unrecovered, ...recoveredLate(series, first_ms, limit_ms), ...unobserved],
+    faultsEndedMs: endedMs,
+    findings: [...unrecovered, ...recoveredLate(series, firstMs, limitMs), ...unobserved],
     stuck,
   };
 }
@@ -346,13 +346,13 @@ async function suspendBackOff(control: Control, clock: Clock, owner: string): Pr
  * member then would lose quorum.
  */
 async function waitForComponents(control: Control, clock: Clock, progress: (text: string) => void, signal: AbortSignal): Promise<void> {
-  const end_ms = clock.monotonic() + RESTART_TIMEOUT_MS;
+  const endMs = clock.monotonic() + RESTART_TIMEOUT_MS;
   for (let logged = false; !signal.aborted; await sleep(clock, RESTART_POLL_INTERVAL_MS, signal)) {
     const { nodes, components } = await control.status();
     const up = new Set(nodes.filter(({ state }) => state === "running").map(({ name }) => name));
     const missing = components.filter(({ node, state }) => up.has(node) && state === "exited").map(({ name }) => name);
     if (missing.length === 0) return;
-    if (clock.monotonic() > end_ms) throw new Error(`${missing.join(", ")} did not restart`);
+    if (clock.monotonic() > endMs) throw new Error(`${missing.join(", ")} did not restart`);
     if (!logged) progress(`waiting until ${missing.join(", ")} is running again`);
     logged = true;
   }
@@ -369,11 +369,11 @@ async function poll<T>(decide: () => T | undefined, clock: Clock, signal: AbortS
 
 /** Waits for the steady state before the faults. Resolves to the remaining failures on timeout. */
 function waitForSteadyState(series: readonly Series[], clock: Clock, signal: AbortSignal): Promise<Finding[]> {
-  const end_ms = clock.monotonic() + STEADY_STATE_TIMEOUT_MS;
+  const endMs = clock.monotonic() + STEADY_STATE_TIMEOUT_MS;
   const decide = () => {
     // The first attempt has its own timeout.
     const failing = beforeFaults(series);
-    return failing?.length === 0 || clock.monotonic() > end_ms ? failing : undefined;
+    return failing?.length === 0 || clock.monotonic() > endMs ? failing : undefined;
   };
   return poll(decide, clock, signal);
 }
@@ -387,14 +387,14 @@ function failingFor(
   stop: AbortSignal,
 ): AbortSignal {
   const counted = series.filter((each) => (probes ? each.kind === "probe" && probes.includes(each.name) : countsIn(each, "after")));
-  const limit_ms = durationToMs(limit);
+  const limitMs = durationToMs(limit);
   const abort = new AbortController();
   void (async () => {
-    let since_ms: number | undefined;
+    let sinceMs: number | undefined;
     for (; !stop.aborted; await sleep(clock, POLL_INTERVAL_MS, stop)) {
       const failing = failingNow(counted);
-      since_ms = failing.length > 0 ? (since_ms ?? clock.monotonic()) : undefined;
-      if (since_ms === undefined || clock.monotonic() - since_ms <= limit_ms) continue;
+      sinceMs = failing.length > 0 ? (sinceMs ?? clock.monotonic()) : undefined;
+      if (sinceMs === undefined || clock.monotonic() - sinceMs <= limitMs) continue;
       for (const finding of failing) report(finding);
       return abort.abort(new Error(`abortWhen: a probe or load failed for longer than ${limit}`));
     }

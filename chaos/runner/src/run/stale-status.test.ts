@@ -97,9 +97,9 @@ const SCENARIOS: Record<string, Scenario> = {
     async arrange(cluster) {
       const log: number[] = [];
       cluster.serve = () => {
-        const delay_ms = cluster.state === "faulty" ? ([5, 300, 60_000][log.length % 3] ?? 0) : 5;
-        log.push(Math.min(delay_ms, 2000));
-        return { status: 200, delay_ms };
+        const delayMs = cluster.state === "faulty" ? ([5, 300, 60_000][log.length % 3] ?? 0) : 5;
+        log.push(Math.min(delayMs, 2000));
+        return { status: 200, delayMs };
       };
 
       return () => {
@@ -219,7 +219,7 @@ for (const [name, { tolerances, spec, arrange }] of Object.entries(SCENARIOS)) {
 test("both kinds of connections reach both pods behind a round-robin proxy", async () => {
   const cluster = new SimulatedCluster();
   let count = 0;
-  cluster.serve = () => ({ status: count++ % 2 === 0 && cluster.state === "faulty" ? 500 : 200, delay_ms: 5 });
+  cluster.serve = () => ({ status: count++ % 2 === 0 && cluster.state === "faulty" ? 500 : 200, delayMs: 5 });
 
   const load = [{ name: "web", http: { url: "http://web/" } }];
   const [run] = (await cluster.run({ load, faults: hitNodes("pause", "worker1") })).runs;

@@ -52,13 +52,13 @@ class WorkflowRun {
         steps: [...this.steps.values()],
         work: this.jobs,
         isAborted: signal.aborted || this.failure !== undefined,
-        now_ms: clock.monotonic(),
+        nowMs: clock.monotonic(),
       });
       if (plan.entry.step?.end) {
         this.reportSkipped(plan);
         break;
       }
-      if (!this.applyPlan(plan)) await this.pause(plan.next_ms);
+      if (!this.applyPlan(plan)) await this.pause(plan.nextMs);
     }
     signal.removeEventListener("abort", wake);
     return { proofs: this.proofs, failure: this.failure };
@@ -97,8 +97,8 @@ class WorkflowRun {
     const { templateType: type, children = [], deadline } = this.template(template);
     // The deadline of a fault determines how long its effect lasts, so `runFault` waits for it.
     const stepDeadline = FAULT_KINDS.some((kind) => kind.name === type) ? undefined : deadline;
-    const deadline_ms = stepDeadline ? clock.monotonic() + durationToMs(stepDeadline) : undefined;
-    this.steps.set(name, { name, uid: name, template, type, children, deadline_ms, end: undefined });
+    const deadlineMs = stepDeadline ? clock.monotonic() + durationToMs(stepDeadline) : undefined;
+    this.steps.set(name, { name, uid: name, template, type, children, deadlineMs, end: undefined });
     if (type === "Suspend") progress(`waiting for ${deadline}`);
   }
 
@@ -146,10 +146,10 @@ class WorkflowRun {
   }
 
   /** Waits for the next deadline, or until something changes. */
-  private pause(until_ms: number | undefined): Promise<void> {
+  private pause(untilMs: number | undefined): Promise<void> {
     const { clock } = this.deps;
     return new Promise((resolve) => {
-      const timer = until_ms === undefined ? undefined : clock.setTimeout(resolve, Math.max(0, until_ms - clock.monotonic()));
+      const timer = untilMs === undefined ? undefined : clock.setTimeout(resolve, Math.max(0, untilMs - clock.monotonic()));
       this.wake = () => {
         timer?.cancel();
         resolve();

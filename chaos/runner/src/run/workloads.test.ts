@@ -100,14 +100,14 @@ test("a power failure proves nothing about durability unless it loses unsynced w
 
 test("an interrupt doesn't wait for a client that hangs", async () => {
   const cluster = duringFault("hang");
-  let interrupted_ms = 0;
+  let interruptedMs = 0;
   cluster.onFault = () =>
     cluster.later(1000, () => {
-      interrupted_ms = cluster.clock.monotonic();
+      interruptedMs = cluster.clock.monotonic();
       cluster.interrupt.abort();
     });
   assert.equal((await run(cluster)).verdict, "aborted");
-  assert.ok(cluster.clock.monotonic() - interrupted_ms <= 1000);
+  assert.ok(cluster.clock.monotonic() - interruptedMs <= 1000);
 });
 
 test("a Secret's value reaches the pods but no report, and a missing key aborts", async () => {

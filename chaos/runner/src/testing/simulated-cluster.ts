@@ -13,7 +13,7 @@ import { SimulatedDatabase } from "./simulated-database.ts";
 
 const NAMESPACE = "default";
 const STEP_MS = 1000;
-const RUN_MS_MAX = 600_000;
+const MAX_RUN_MS = 600_000;
 
 export class SimulatedCluster {
   readonly clock = new FakeClock();
@@ -28,8 +28,8 @@ export class SimulatedCluster {
   onFault: () => void = () => {};
   /** Called when a snapshot is restored. */
   onRestore: (name: string) => void = () => {};
-  /** The application's HTTP server. It decides on its response first, and sends it after `delay_ms`. */
-  serve: (path: string) => { status: number; body?: string; delay_ms?: number } = () => ({ status: 200 });
+  /** The application's HTTP server. It decides on its response first, and sends it after `delayMs`. */
+  serve: (path: string) => { status: number; body?: string; delayMs?: number } = () => ({ status: 200 });
   /** The result of a Task's pod; undefined if it never terminates. */
   task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
   /** The result of a command in a pod. */
@@ -76,8 +76,8 @@ export class SimulatedCluster {
     return this.api.patch(Nodes, name, { type: "merge", body: { status: ready(status) } }, { subresource: "status" });
   }
 
-  later(delay_ms: number, action: () => unknown): undefined {
-    this.clock.setTimeout(action, delay_ms);
+  later(delayMs: number, action: () => unknown): undefined {
+    this.clock.setTimeout(action, delayMs);
   }
 
   /** Runs an experiment with this spec to completion. */
@@ -112,7 +112,7 @@ export class SimulatedCluster {
       isFinished = true;
     });
     while (!isFinished) {
-      if (clock.monotonic() > RUN_MS_MAX) throw new Error("the experiment never ended");
+      if (clock.monotonic() > MAX_RUN_MS) throw new Error("the experiment never ended");
       await clock.advanceAsync(STEP_MS);
     }
     return running;
@@ -171,8 +171,8 @@ export class SimulatedCluster {
       connectApi: () => api,
       connectHttp: () => ({
         request: async ({ path, signal }) => {
-          const { status, body = "", delay_ms = 1 } = this.serve(path);
-          await sleep(clock, delay_ms, signal);
+          const { status, body = "", delayMs = 1 } = this.serve(path);
+          await sleep(clock, delayMs, signal);
           signal?.throwIfAborted();
           return { status, headers: {}, body: chunksOf(body) };
         },

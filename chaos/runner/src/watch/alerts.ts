@@ -16,7 +16,7 @@ export interface AlertDeps {
   requests: RequestDeps;
   progress: (text: string) => void;
   /** Returns the time of the first fault on the monotonic clock, or undefined if there has been none. */
-  injected_ms: () => number | undefined;
+  injectedMs: () => number | undefined;
   /** Aborts when the run is over or interrupted. */
   signal: AbortSignal;
 }
@@ -53,11 +53,11 @@ export class AlertWatch {
   /** Waits until the alert is inactive, and then starts watching it. */
   async prepare(): Promise<void> {
     const { clock, progress, signal } = this.deps;
-    const end_ms = clock.monotonic() + RESOLVE_TIMEOUT_MS;
+    const endMs = clock.monotonic() + RESOLVE_TIMEOUT_MS;
     const isActive = ({ state }: Reading) => state === "pending" || state === "firing";
     let reading = await this.read();
     if (isActive(reading)) progress(`waiting until the alert ${this.title} has resolved`);
-    while (isActive(reading) && clock.monotonic() < end_ms && !signal.aborted) {
+    while (isActive(reading) && clock.monotonic() < endMs && !signal.aborted) {
       await sleep(clock, POLL_INTERVAL_MS, signal);
       reading = await this.read();
     }
@@ -72,7 +72,7 @@ export class AlertWatch {
 
   /** Resolves once the alert has fired or its time is up, and at once if there was no fault. */
   async result(): Promise<Finding[]> {
-    return this.deps.injected_ms() === undefined ? [] : this.findings;
+    return this.deps.injectedMs() === undefined ? [] : this.findings;
   }
 
   private async watch(): Promise<Finding[]> {
@@ -81,17 +81,17 @@ export class AlertWatch {
     /** Why the state was unknown at some time. The alert may have fired and resolved then. */
     let gap: string | undefined;
     for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
-      const injected_ms = this.deps.injected_ms();
-      if (injected_ms === undefined) continue;
-      const elapsed_ms = clock.monotonic() - injected_ms;
-      const left_ms = durationToMs(within) - elapsed_ms;
+      const injectedMs = this.deps.injectedMs();
+      if (injectedMs === undefined) continue;
+      const elapsedMs = clock.monotonic() - injectedMs;
+      const leftMs = durationToMs(within) - elapsedMs;
       const reading = await this.read();
       if (reading.state === "firing") {
         progress(`the alert ${this.title} is firing`);
-        return left_ms >= -POLL_INTERVAL_MS ? [] : [this.unproven(`it was only seen firing after ${within}, and may have begun earlier`)];
+        return leftMs >= -POLL_INTERVAL_MS ? [] : [this.unproven(`it was only seen firing after ${within}, and may have begun earlier`)];
       }
       if (reading.state === "unknown") gap = reading.why;
-      if (left_ms > 0) continue;
+      if (leftMs > 0) continue;
       if (gap !== undefined) return [this.unproven(gap)];
       const pending = reading.state === "pending" ? "; it was still pending" : "";
       return [{ kind: "unavailable", reason: `the alert ${this.title} did not fire within ${within}${pending}` }];

@@ -4,7 +4,7 @@ import { CountTimes } from "./cached-reads.ts";
 
 test("a read's staleness counts from the first change that it misses", () => {
   const times = new CountTimes();
-  for (const at_ms of [0, 100, 200]) times.add(at_ms);
+  for (const atMs of [0, 100, 200]) times.add(atMs);
   assert.equal(times.ageOf(2, 250), 0);
   assert.equal(times.ageOf(1, 250), 50);
   assert.equal(times.ageOf(0, 250), 150);

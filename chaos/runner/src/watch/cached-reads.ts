@@ -5,22 +5,22 @@ import type { LoadClient } from "./loads.ts";
 
 /** The time of a cached read, and the staleness of its data. */
 export interface CachedRead {
-  at_ms: number;
-  age_ms: number;
+  atMs: number;
+  ageMs: number;
 }
 
 /** Records when each count was acknowledged, to compute the staleness of reads. */
 export class CountTimes {
-  private readonly acknowledged_ms: number[] = [];
+  private readonly acknowledgedMs: number[] = [];
 
   /** Counts begin at 0, and each is one more than the last. */
-  add(at_ms: number): void {
-    this.acknowledged_ms.push(at_ms);
+  add(atMs: number): void {
+    this.acknowledgedMs.push(atMs);
   }
 
-  /** Returns for how long `count` had been out of date when the read began at `at_ms`, or 0 if it was the newest count. */
-  ageOf(count: number, at_ms: number): number {
-    return Math.max(0, at_ms - (this.acknowledged_ms[count + 1] ?? at_ms));
+  /** Returns for how long `count` had been out of date when the read began at `atMs`, or 0 if it was the newest count. */
+  ageOf(count: number, atMs: number): number {
+    return Math.max(0, atMs - (this.acknowledgedMs[count + 1] ?? atMs));
   }
 }
 
@@ -50,10 +50,10 @@ export async function cachedReads(
       await api.patch(ConfigMaps, name, { type: "merge", body }, { namespace, signal });
       count += 1;
       times.add(clock.monotonic());
-      const at_ms = clock.monotonic();
+      const atMs = clock.monotonic();
       const { items } = await reader.list(ConfigMaps, { namespace, resourceVersion: "0", fieldSelector: `metadata.name=${name}`, signal });
       const observed = Number(items[0]?.data?.["count"] ?? -1);
-      cachedReads.push({ at_ms, age_ms: times.ageOf(observed, at_ms) });
+      cachedReads.push({ atMs, ageMs: times.ageOf(observed, atMs) });
     },
     async finish() {
       reader.close();

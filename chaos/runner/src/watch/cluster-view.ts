@@ -16,7 +16,7 @@ import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/
 import { StalePods } from "./stale-pods.ts";
 
 /** A condition may read all pods and nodes. With more than this, it isn't evaluated for every change. */
-const OBJECTS_MAX = 500;
+const MAX_OBJECTS = 500;
 /** It is then evaluated at intervals instead: five times a second with 10,000 objects. */
 const INTERVAL_MS_PER_OBJECT = 0.02;
 
@@ -76,7 +76,7 @@ export class ClusterView {
       const checkSoon = () => {
         timer ??= this.clock.setTimeout(check, objects * INTERVAL_MS_PER_OBJECT);
       };
-      const onChange = objects > OBJECTS_MAX ? checkSoon : check;
+      const onChange = objects > MAX_OBJECTS ? checkSoon : check;
       if (signal.aborted) return onAbort();
       signal.addEventListener("abort", onAbort, { once: true });
       this.conditions.add(check);

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { commandAttempt } from "./command.ts";
-import { OUTPUT_LENGTH_MAX } from "./output.ts";
+import { MAX_OUTPUT_LENGTH } from "./output.ts";
 import { tryOnce } from "./repeat.ts";
 
 const check = (script: string, clock = new FakeClock()) =>
@@ -22,7 +22,7 @@ test("a failed command reports the tail of its stdout and stderr", async () => {
   assert.equal((await check("kill -9 $$")).error, "killed by SIGKILL");
   const { output = "" } = await check("seq 100000; exit 1");
   assert.match(output, /^\[truncated\] .*\n100000$/s);
-  assert.ok(output.length <= OUTPUT_LENGTH_MAX + "[truncated] ".length);
+  assert.ok(output.length <= MAX_OUTPUT_LENGTH + "[truncated] ".length);
 });
 
 test("a timeout kills the command and its children", async (t) => {

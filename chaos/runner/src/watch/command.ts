@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { hasErrorCode } from "@flotilla/base";
 import type { Attempt } from "./attempt.ts";
-import { CheckError, OUTPUT_LENGTH_MAX, withLastLine } from "./output.ts";
+import { CheckError, MAX_OUTPUT_LENGTH, withLastLine } from "./output.ts";
 
 /** A command has exited by itself, with a code other than 0. */
 export class ExitError extends CheckError {
@@ -23,7 +23,7 @@ export function commandAttempt([command, ...args]: readonly string[], env: Recor
       let output = "";
       // One character more than is reported shows that the output was truncated.
       const collect = (text: string) => {
-        output = (output + text).slice(-OUTPUT_LENGTH_MAX - 1);
+        output = (output + text).slice(-MAX_OUTPUT_LENGTH - 1);
       };
       const kill = () => {
         child.stdout?.destroy();

@@ -6,7 +6,7 @@ import type { Attempt, RequestDeps } from "./attempt.ts";
 import { CheckError } from "./output.ts";
 
 /** The rest of a longer response is read and dropped. */
-const BODY_BYTES_MAX = 8 * 1024 * 1024;
+const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /** Probes and loads only keep a body to show it with an unexpected status, and a load may have thousands in flight. */
 const MAX_ERROR_BODY_BYTES = 64 * 1024;
 
@@ -75,13 +75,13 @@ interface HttpResult {
 
 async function send(connection: HttpTransport, call: HttpCall, signal: AbortSignal): Promise<HttpResult> {
   const { destination, method, headers, body } = call;
-  const request = { method, path: destination.url.pathname + destination.url.search, headers, timeout_ms: 0, signal };
+  const request = { method, path: destination.url.pathname + destination.url.search, headers, timeoutMs: 0, signal };
   const response = await connection.request(body === undefined ? request : { ...request, body: Buffer.from(body) });
 
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of response.body) {
-    if (bytes < (call.maxBodyBytes ?? BODY_BYTES_MAX)) chunks.push(chunk);
+    if (bytes < (call.maxBodyBytes ?? MAX_BODY_BYTES)) chunks.push(chunk);
     bytes += chunk.length;
   }
   return { status: response.status, text: Buffer.concat(chunks).toString("utf8") };

@@ -9,7 +9,7 @@ const MAX_CLOCK_SKEW_MS = 1000;
 const parseTerm = (identity: string): number => Number(identity.split("_")[1]);
 
 export interface NextLeader {
-  at_ms: number;
+  atMs: number;
   identity: string;
 }
 
@@ -37,8 +37,8 @@ export async function nextLeader(component: string, old: string, deps: LeaderDep
     // A watch that lags may still deliver an election from before the fault.
     const earliestMs = clock.now() - MAX_CLOCK_SKEW_MS;
     const isEarlier = () => Date.parse(view.leases.lister.get(component, "kube-system")?.spec?.acquireTime ?? "") < earliestMs;
-    const at_ms = await view.when(view.leases, () => identity() !== "" && identity() !== old && !isEarlier(), signal);
-    return at_ms === "never" ? at_ms : { at_ms, identity: identity() };
+    const atMs = await view.when(view.leases, () => identity() !== "" && identity() !== old && !isEarlier(), signal);
+    return atMs === "never" ? atMs : { atMs, identity: identity() };
   }
   if (signal.aborted) return "never";
   // A request to a hung member may block while the others elect a leader, so polls don't wait for each other.
@@ -50,7 +50,7 @@ export async function nextLeader(component: string, old: string, deps: LeaderDep
     });
     // A partitioned member may still claim to lead an earlier term.
     const isDeposed = parseTerm(identity) < parseTerm(old);
-    if (identity !== "" && identity !== old && !isDeposed) found.resolve({ at_ms: clock.monotonic(), identity });
+    if (identity !== "" && identity !== old && !isDeposed) found.resolve({ atMs: clock.monotonic(), identity });
   };
   const timer = clock.setInterval(() => void poll(), PERIOD_MS);
   const aborted = untilAborted(signal).then(() => "never" as const);

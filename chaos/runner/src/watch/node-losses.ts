@@ -16,8 +16,8 @@ export class NodeLosses {
   private readonly clock: Clock;
   private readonly targets = new Set<string>();
   private readonly bystanders = new Set<string>();
-  private readonly evictions_ms: number[] = [];
-  private healed_ms: number | undefined;
+  private readonly evictionsMs: number[] = [];
+  private healedMs: number | undefined;
 
   constructor(clock: Clock, nodes: Pick<Informer<Node>, "subscribe">, over: AbortSignal) {
     this.clock = clock;
@@ -31,7 +31,7 @@ export class NodeLosses {
 
   /** Ends the measurement of the eviction rate. Call when nodes come back. */
   healed(): void {
-    this.healed_ms ??= this.clock.monotonic();
+    this.healedMs ??= this.clock.monotonic();
   }
 
   /** The number of nodes that became NotReady although no fault took them down. */
@@ -45,8 +45,8 @@ export class NodeLosses {
    */
   get evictionRate(): number | undefined {
     if (this.targets.size === 0) return undefined;
-    const [first_ms = 0, ...later] = this.evictions_ms.toSorted((a, b) => a - b);
-    return later.length === 0 ? 0 : (later.length * 1000) / ((this.healed_ms ?? this.clock.monotonic()) - first_ms);
+    const [firstMs = 0, ...later] = this.evictionsMs.toSorted((a, b) => a - b);
+    return later.length === 0 ? 0 : (later.length * 1000) / ((this.healedMs ?? this.clock.monotonic()) - firstMs);
   }
 
   private update(node: Node, old: Node): void {
@@ -63,6 +63,6 @@ export class NodeLosses {
     // A watch that lags delivers the taints late and all at once.
     const lagMs = taint.timeAdded ? Math.max(0, this.clock.now() - Date.parse(taint.timeAdded) - TIMESTAMP_RESOLUTION_MS) : 0;
     const addedMs = this.clock.monotonic() - lagMs;
-    if (addedMs < (this.healed_ms ?? Infinity)) this.evictions_ms.push(addedMs);
+    if (addedMs < (this.healedMs ?? Infinity)) this.evictionsMs.push(addedMs);
   }
 }

@@ -11,7 +11,7 @@ async function sendRequests(responseMs: number, lagMs = 0) {
   const stop = new AbortController();
   const latencies: number[] = [];
   const skips: number[] = [];
-  const record = ({ start_ms, end_ms }: Sample) => void latencies.push(end_ms - start_ms);
+  const record = ({ startMs, endMs }: Sample) => void latencies.push(endMs - startMs);
   const options = {
     startMs: clock.monotonic() - lagMs,
     periodMs: 100,

@@ -43,7 +43,7 @@ export async function runOpenLoop(clock: Clock, attempt: Attempt, options: OpenL
     const record = onStart(scheduledMs);
     const request = tryOnce(clock, attempt, timeoutMs).then((result) => {
       inFlight.delete(request);
-      record({ start_ms: scheduledMs, end_ms: clock.monotonic(), ...result });
+      record({ startMs: scheduledMs, endMs: clock.monotonic(), ...result });
     });
     inFlight.add(request);
   }

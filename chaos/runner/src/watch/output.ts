@@ -2,8 +2,8 @@ import { stripVTControlCharacters } from "node:util";
 import { afterLast } from "@flotilla/base";
 
 /** Reports keep this many characters of what a check has printed. */
-export const OUTPUT_LENGTH_MAX = 4096;
-const LINE_LENGTH_MAX = 300;
+export const MAX_OUTPUT_LENGTH = 4096;
+const MAX_LINE_LENGTH = 300;
 
 /** A check has failed, and has printed something that may explain why. */
 export class CheckError extends Error {
@@ -23,16 +23,16 @@ export class OperationError extends CheckError {
 
 /** Returns the tail of a check's output, without control characters, which could garble a terminal and are invalid in XML. */
 export function boundedOutput(text: string): string {
-  const tail = stripVTControlCharacters(text.slice(-OUTPUT_LENGTH_MAX))
+  const tail = stripVTControlCharacters(text.slice(-MAX_OUTPUT_LENGTH))
     .toWellFormed()
     .replace(/\r\n?|[\u2028\u2029]/g, "\n")
     .replace(/[^\P{Cc}\n\t]|[\ufffe\uffff]/gu, "")
     .trim();
-  return text.length > OUTPUT_LENGTH_MAX ? `[truncated] ${tail}` : tail;
+  return text.length > MAX_OUTPUT_LENGTH ? `[truncated] ${tail}` : tail;
 }
 
 /** Appends the last line of a check's output to a message: "exit code 1: lost 443 of 570 writes". */
 export function withLastLine(message: string, output: string): string {
   const line = afterLast(boundedOutput(output), "\n");
-  return line ? `${message}: ${line.slice(0, LINE_LENGTH_MAX).toWellFormed()}` : message;
+  return line ? `${message}: ${line.slice(0, MAX_LINE_LENGTH).toWellFormed()}` : message;
 }

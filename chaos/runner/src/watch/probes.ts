@@ -28,7 +28,7 @@ import type { StalePods } from "./stale-pods.ts";
 import { isReady, unreadyPod } from "./unready.ts";
 
 /** A probe doesn't list more objects than this with each attempt, because that would be much of the API server's load. */
-const LISTED_MAX = 200;
+const MAX_LISTED = 200;
 const STALE = "has not recovered from the power failure, although its status is Ready";
 const HEALTH_CONDITIONS = new Set(["Ready", "ContainersReady", "Available"]);
 
@@ -80,7 +80,7 @@ const fromCache = (labelSelector: string | undefined, signal: AbortSignal) => ({
 
 async function listNodes(api: ApiClient, options: ReturnType<typeof fromCache>, cache: Lister<Node> | undefined): Promise<Node[]> {
   const cached = options.labelSelector ? [] : (cache?.list() ?? []);
-  if (cached.length <= LISTED_MAX) return (await api.list(Nodes, options)).items;
+  if (cached.length <= MAX_LISTED) return (await api.list(Nodes, options)).items;
   // The cache says nothing while no API server responds.
   await api.list(Nodes, { ...options, fieldSelector: `metadata.name=${cached[0]?.metadata.name}` });
   return cached;
@@ -118,7 +118,7 @@ function readyAttempt(
 
         const labels = Object.entries(spec?.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
         const selecting = { ...fromCache(labels.join(), signal), namespace: metadata.namespace ?? namespace };
-        const pods = desired > LISTED_MAX ? [] : (await api.list(Pods, selecting)).items;
+        const pods = desired > MAX_LISTED ? [] : (await api.list(Pods, selecting)).items;
         const unready = pods.filter((pod) => !isReady(pod)).map(unreadyPod);
         const which = unready.length > 0 ? `; missing: ${nameList(unready)}` : "";
         missing.push(`${metadata.name} has ${ready} of ${desired} pods ready${which}`);

@@ -39,6 +39,6 @@ test("pods of a node that recovers before they are replaced count as replaced", 
   watched.injected(clock.now());
   clock.advance(5000);
   watched.healed();
-  const { rescheduled_ms } = await observer.results();
-  assert.equal(rescheduled_ms, clock.monotonic());
+  const { rescheduledMs } = await observer.results();
+  assert.equal(rescheduledMs, clock.monotonic());
 });

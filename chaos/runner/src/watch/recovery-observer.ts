@@ -14,7 +14,7 @@ export interface RecoveryObserverDeps {
   log: Logger;
   view: ClusterView;
   etcdLeader: () => Promise<string>;
-  progress: (text: string, at_ms: number) => void;
+  progress: (text: string, atMs: number) => void;
   /** Aborts at the end of the run. Events that are still pending then are reported as "never". */
   over: AbortSignal;
 }
@@ -22,19 +22,19 @@ export interface RecoveryObserverDeps {
 /** Callbacks that notify `RecoveryObserver` about an injection. */
 export interface InjectionCallbacks {
   /** Call it after the injection, with its Unix time. Returns that time on the monotonic clock. */
-  injected: (unix_ms: number) => number;
+  injected: (unixMs: number) => number;
   /** Call when the fault is healed. */
   healed: () => void;
 }
 
 type Election = Observations["elections"][number];
-type AwaitedMetric = keyof Observations["waited_ms"];
+type AwaitedMetric = keyof Observations["waitedMs"];
 type EventTime = number | "never" | undefined;
 
 /** Observes how a cluster recovers: node failure detection, leader elections and pod replacement. */
 export class RecoveryObserver {
   /** When the first target was hit. */
-  injected_ms: number | undefined;
+  injectedMs: number | undefined;
   private readonly deps: RecoveryObserverDeps;
   /** Set by the first injection. */
   private losses: NodeLosses | undefined;
@@ -43,7 +43,7 @@ export class RecoveryObserver {
   private readonly detections: Promise<EventTime>[] = [];
   private readonly unlistings: Promise<EventTime>[] = [];
   private readonly reschedulings: Promise<EventTime>[] = [];
-  private readonly waited_ms: Observations["waited_ms"] = {};
+  private readonly waitedMs: Observations["waitedMs"] = {};
 
   constructor(deps: RecoveryObserverDeps) {
     this.deps = deps;
@@ -82,12 +82,12 @@ export class RecoveryObserver {
       );
     }
     return {
-      injected: (unix_ms) => {
-        const at_ms = clock.monotonic() - (clock.now() - unix_ms);
-        this.injected_ms = Math.min(this.injected_ms ?? at_ms, at_ms);
-        injected.resolve(at_ms);
+      injected: (unixMs) => {
+        const atMs = clock.monotonic() - (clock.now() - unixMs);
+        this.injectedMs = Math.min(this.injectedMs ?? atMs, atMs);
+        injected.resolve(atMs);
         if (hits.isPowerFailure) view.stalePods.recordPowerFailure(hits.nodes);
-        return at_ms;
+        return atMs;
       },
       healed: () => {
         healed.abort();
@@ -99,12 +99,12 @@ export class RecoveryObserver {
   }
 
   /** Resolves when all elections are over and all pods replaced, or at the end of the run. */
-  async results(): Promise<Pick<Observations, "elections" | "rescheduled_ms" | "detected_ms" | "unlisted_ms" | "waited_ms">> {
+  async results(): Promise<Pick<Observations, "elections" | "rescheduledMs" | "detectedMs" | "unlistedMs" | "waitedMs">> {
     const elections = (await Promise.all(this.elections)).flatMap((election) => election ?? []);
-    const detected_ms = latest(await Promise.all(this.detections));
-    const unlisted_ms = latest(await Promise.all(this.unlistings));
-    const rescheduled_ms = latest(await Promise.all(this.reschedulings));
-    return { elections, detected_ms, unlisted_ms, rescheduled_ms, waited_ms: this.waited_ms };
+    const detectedMs = latest(await Promise.all(this.detections));
+    const unlistedMs = latest(await Promise.all(this.unlistings));
+    const rescheduledMs = latest(await Promise.all(this.reschedulings));
+    return { elections, detectedMs, unlistedMs, rescheduledMs, waitedMs: this.waitedMs };
   }
 
   /** Returns the metrics about nodes that an experiment sets limits for. They would be noise in the reports of others. */
@@ -123,15 +123,15 @@ export class RecoveryObserver {
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */
   private async timeOf(metric: AwaitedMetric, what: string, occurrence: Promise<number | "never">): Promise<EventTime> {
-    const at_ms = await occurrence;
-    if (at_ms === "never") return this.deps.over.aborted ? at_ms : this.gaveUp(metric, this.injected_ms);
-    this.deps.progress(what, at_ms);
-    return at_ms;
+    const atMs = await occurrence;
+    if (atMs === "never") return this.deps.over.aborted ? atMs : this.gaveUp(metric, this.injectedMs);
+    this.deps.progress(what, atMs);
+    return atMs;
   }
 
   /** Records how long an event had been pending when its fault ended, which may exceed its limit. */
-  private gaveUp(metric: AwaitedMetric, since_ms: number | undefined): undefined {
-    if (since_ms !== undefined) this.waited_ms[metric] = Math.max(this.waited_ms[metric] ?? 0, this.deps.clock.monotonic() - since_ms);
+  private gaveUp(metric: AwaitedMetric, sinceMs: number | undefined): undefined {
+    if (sinceMs !== undefined) this.waitedMs[metric] = Math.max(this.waitedMs[metric] ?? 0, this.deps.clock.monotonic() - sinceMs);
   }
 
   /** Resolves to undefined if the fault ended before a new leader was needed. */
@@ -142,11 +142,11 @@ export class RecoveryObserver {
     ended: AbortSignal,
   ): Promise<Election | undefined> {
     const next = await nextLeader(component, old, this.deps, ended);
-    const hit_ms = await injected;
-    if (hit_ms === undefined) return undefined;
-    if (next === "never") return this.deps.over.aborted ? { component, hit_ms, elected_ms: next } : this.gaveUp("election", hit_ms);
-    this.deps.progress(`${component} is led by ${next.identity.split("_")[0]}`, next.at_ms);
-    return { component, hit_ms, elected_ms: next.at_ms };
+    const hitMs = await injected;
+    if (hitMs === undefined) return undefined;
+    if (next === "never") return this.deps.over.aborted ? { component, hitMs, electedMs: next } : this.gaveUp("election", hitMs);
+    this.deps.progress(`${component} is led by ${next.identity.split("_")[0]}`, next.atMs);
+    return { component, hitMs, electedMs: next.atMs };
   }
 }
 

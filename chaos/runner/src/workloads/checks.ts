@@ -14,7 +14,7 @@ const POLL_INTERVAL_MS = 250;
 /** A shell's codes for a command that it can't run. */
 const NOT_EXECUTABLE = new Set([126, 127]);
 /** Higher codes mean that a signal has killed the process, and 128 that its container didn't start. */
-const EXIT_CODE_MAX = 127;
+const MAX_EXIT_CODE = 127;
 
 export interface CheckDeps {
   clock: Clock;
@@ -44,7 +44,7 @@ async function runCheck({ name, timeout, command, job }: CheckSpec, deps: CheckD
     return undefined;
   } catch (error) {
     const output = error instanceof CheckError && error.output ? { output: error.output } : {};
-    if (error instanceof ExitError && error.exitCode <= EXIT_CODE_MAX && !NOT_EXECUTABLE.has(error.exitCode)) {
+    if (error instanceof ExitError && error.exitCode <= MAX_EXIT_CODE && !NOT_EXECUTABLE.has(error.exitCode)) {
       return { kind: "wrong", check: name, reason: `check ${name} failed with ${error.message}`, ...output };
     }
     if (!timedOut.signal.aborted) return { kind: "unproven", reason: `check ${name} could not run: ${errorMessage(error)}`, ...output };

@@ -21,13 +21,13 @@ const partition: Injection = {
   fault: { kind: { $case: "network", value: NetworkFault.create({ lossPermille: 1000 }) } },
 };
 const faults = [
-  { ...clauseOf(partition), from_ms: 10_000, to_ms: 20_000 },
-  { ...clauseOf(kill("b")), from_ms: 40_000, to_ms: 40_000 },
-  { ...clauseOf(kill("c")), from_ms: 40_010, to_ms: 40_010 },
+  { ...clauseOf(partition), fromMs: 10_000, toMs: 20_000 },
+  { ...clauseOf(kill("b")), fromMs: 40_000, toMs: 40_000 },
+  { ...clauseOf(kill("c")), fromMs: 40_010, toMs: 40_010 },
 ];
 
-const at = (kind: Anomaly["kind"], from_ms: number, to_ms: number) =>
-  circumstances({ kind, summary: "", operations: [], period: { from_ms, to_ms } }, faults);
+const at = (kind: Anomaly["kind"], fromMs: number, toMs: number) =>
+  circumstances({ kind, summary: "", operations: [], period: { fromMs, toMs } }, faults);
 
 test("an anomaly is attributed to the faults that are closest to it", () => {
   assert.equal(at("lost", 10_000, 25_000), " while a was partitioned from b and c");

@@ -7,7 +7,7 @@ import { shortened } from "../kinds/name-list.ts";
 
 /** Faults that are about as close to an anomaly as the closest are named too, since the targets of one step are hit one by one. */
 export const SIMULTANEOUS_MS = 1000;
-const CLAUSES_MAX = 2;
+const MAX_CLAUSES = 2;
 const ALL_PACKETS_PERMILLE = 1000;
 const LASTED = "lasted";
 
@@ -55,11 +55,11 @@ export function clauseOf(injection: Injection): FaultClause {
 export function circumstances({ kind, period }: Anomaly, faults: readonly FaultPeriod[]): string {
   if (kind === "diverged") return clausesOf(faults, "after");
   // A fault can destroy what was written before it, but can't affect earlier reads.
-  const candidates = faults.filter(({ from_ms }) => !period || kind === "lost" || from_ms <= period.to_ms);
-  const distance = ({ from_ms, to_ms }: Period) => (period ? Math.max(0, from_ms - period.to_ms, period.from_ms - to_ms) : 0);
-  const closest_ms = candidates.reduce((closest, fault) => Math.min(closest, distance(fault)), Infinity);
-  const nearby = candidates.filter((fault) => distance(fault) <= closest_ms + SIMULTANEOUS_MS);
-  const isLater = nearby.every(({ to_ms }) => period !== undefined && period.from_ms > to_ms + SIMULTANEOUS_MS);
+  const candidates = faults.filter(({ fromMs }) => !period || kind === "lost" || fromMs <= period.toMs);
+  const distance = ({ fromMs, toMs }: Period) => (period ? Math.max(0, fromMs - period.toMs, period.fromMs - toMs) : 0);
+  const closestMs = candidates.reduce((closest, fault) => Math.min(closest, distance(fault)), Infinity);
+  const nearby = candidates.filter((fault) => distance(fault) <= closestMs + SIMULTANEOUS_MS);
+  const isLater = nearby.every(({ toMs }) => period !== undefined && period.fromMs > toMs + SIMULTANEOUS_MS);
   return clausesOf(nearby, isLater ? "after" : undefined);
 }
 
@@ -69,7 +69,7 @@ export function clausesOf(faults: readonly FaultClause[], conjunction?: string):
     return `${conjunction ?? group[0]?.conjunction} ${faultText(group)}${predicate === LASTED ? ` ${conjunction ? "began" : LASTED}` : ""}`;
   });
   if (clauses.length === 0) return "";
-  return clauses.length > CLAUSES_MAX ? ` ${conjunction ?? "during"} ${faults.length} faults` : ` ${clauses.join(", and ")}`;
+  return clauses.length > MAX_CLAUSES ? ` ${conjunction ?? "during"} ${faults.length} faults` : ` ${clauses.join(", and ")}`;
 }
 
 /** Describes faults that have the same predicate: "db-0 and db-1 were paused". */

@@ -108,12 +108,12 @@ export class ClientPods {
 
   private async waitUntilRunning(desired: Pod): Promise<Pod> {
     const { clock, signal } = this.deps;
-    for (const end_ms = clock.monotonic() + START_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+    for (const endMs = clock.monotonic() + START_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
       signal.throwIfAborted();
       const pod = await this.get(desired, signal);
       const { running, waiting } = pod.status?.containerStatuses?.[0]?.state ?? {};
       if (running) return pod;
-      if (FATAL_REASONS.has(waiting?.reason ?? "") || pod.status?.phase === "Failed" || clock.monotonic() > end_ms) {
+      if (FATAL_REASONS.has(waiting?.reason ?? "") || pod.status?.phase === "Failed" || clock.monotonic() > endMs) {
         throw new Error(`its pod did not start: ${[unreadyPod(pod), waiting?.message ?? []].flat().join(": ")}`);
       }
     }

@@ -6,17 +6,17 @@
 // 2. Every operation that was sent is recorded. Without a valid completion it is `info`, and the process is never used again.
 import { type Clock, errorMessage, Queue, raceTimeout, sleep } from "@flotilla/base";
 import type { ClientOperation, Invocation, ModelName } from "@flotilla/checkers";
-import { OperationError, OUTPUT_LENGTH_MAX, withLastLine } from "../watch/output.ts";
+import { MAX_OUTPUT_LENGTH, OperationError, withLastLine } from "../watch/output.ts";
 import { type Completion, completionFields, invocationLine, ProtocolError, parseCompletion } from "./protocol.ts";
 import type { Replica } from "./replicas.ts";
 
 /** An operation may take this much longer than its timeout before the process is replaced. */
 const GRACE_MS = 10_000;
 /** The additional time for the first process to start. Its successors get twice as long as it has needed, up to this. */
-const STARTUP_MS_MAX = 45_000;
+const MAX_STARTUP_MS = 45_000;
 const RESTART_DELAY_MS = 1000;
 /** Enough for a set with a million elements. */
-const LINE_LENGTH_MAX = 16 * 1024 * 1024;
+const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 /** SIGKILL and SIGTERM come from outside, usually from a fault. */
 const CRASHED = /^exit code (?!137$|143$)/;
 
@@ -36,7 +36,7 @@ export interface ClientProcess {
 export interface ClientOptions {
   name: string;
   model: ModelName;
-  timeout_ms: number;
+  timeoutMs: number;
   /** @throws Error if no process could be started */
   spawn: (output: ProcessOutput) => Promise<ClientProcess>;
   record: (operation: ClientOperation) => void;
@@ -59,8 +59,8 @@ export class WorkloadClient {
   private readonly closed = new AbortController();
   private session: Session | undefined;
   private index = 0;
-  private restartAt_ms = 0;
-  private startup_ms: number | undefined;
+  private restartAtMs = 0;
+  private startupMs: number | undefined;
   /** The tail of what the current or last process has printed besides completions. */
   private log = "";
 
@@ -81,18 +81,18 @@ export class WorkloadClient {
     const { clock, options } = this;
     const isStarting = !this.session;
     const session = this.session ?? (await this.start());
-    const invoked_ms = clock.monotonic();
+    const invokedMs = clock.monotonic();
     session.process.write(invocationLine(++this.index, invocation, replica));
-    const limit_ms = options.timeout_ms + GRACE_MS + (isStarting ? (this.startup_ms ?? STARTUP_MS_MAX) : 0);
-    const completion = await this.completionOf(invocation, session, limit_ms, replica);
-    if (this.session) this.startup_ms ??= Math.min(STARTUP_MS_MAX, Math.ceil(2 * (clock.monotonic() - invoked_ms)));
+    const limitMs = options.timeoutMs + GRACE_MS + (isStarting ? (this.startupMs ?? MAX_STARTUP_MS) : 0);
+    const completion = await this.completionOf(invocation, session, limitMs, replica);
+    if (this.session) this.startupMs ??= Math.min(MAX_STARTUP_MS, Math.ceil(2 * (clock.monotonic() - invokedMs)));
     const operation = {
       client: options.name,
       ...invocation,
       ...(replica && { replica: replica.name }),
       ...completion,
-      invoked_ms,
-      completed_ms: clock.monotonic(),
+      invokedMs,
+      completedMs: clock.monotonic(),
     };
     options.record(operation);
     const { type, f, error } = operation;
@@ -115,7 +115,7 @@ export class WorkloadClient {
 
   private async start(): Promise<Session> {
     const { signal } = this.closed;
-    await sleep(this.clock, Math.max(0, this.restartAt_ms - this.clock.monotonic()), signal);
+    await sleep(this.clock, Math.max(0, this.restartAtMs - this.clock.monotonic()), signal);
     signal.throwIfAborted();
     const events = new Queue<ProcessEvent>();
     this.log = "";
@@ -126,7 +126,7 @@ export class WorkloadClient {
       signal.throwIfAborted();
       return session;
     } catch (error) {
-      this.restartAt_ms = this.clock.monotonic() + RESTART_DELAY_MS;
+      this.restartAtMs = this.clock.monotonic() + RESTART_DELAY_MS;
       throw new Error(`${this.options.name} can't be started: ${errorMessage(error)}`, { cause: error });
     }
   }
@@ -134,14 +134,14 @@ export class WorkloadClient {
   private outputInto(events: Queue<ProcessEvent>): ProcessOutput {
     let partial = "";
     const log = (text: string) => {
-      this.log = (this.log + text).slice(-OUTPUT_LENGTH_MAX);
+      this.log = (this.log + text).slice(-MAX_OUTPUT_LENGTH);
     };
     const closed = (reason: string) => {
       events.push({ kind: "closed", reason });
       events.end();
     };
     const stdout = (text: string) => {
-      if (partial.length > LINE_LENGTH_MAX) return closed(`it printed a line of more than ${LINE_LENGTH_MAX} characters`);
+      if (partial.length > MAX_LINE_LENGTH) return closed(`it printed a line of more than ${MAX_LINE_LENGTH} characters`);
       const [first = "", ...others] = text.split("\n");
       partial += first;
       for (const next of others) {
@@ -154,15 +154,15 @@ export class WorkloadClient {
     return { stdout, stderr: log, closed };
   }
 
-  private async completionOf(invocation: Invocation, { events }: Session, limit_ms: number, replica?: Replica): Promise<Completion> {
+  private async completionOf(invocation: Invocation, { events }: Session, limitMs: number, replica?: Replica): Promise<Completion> {
     const { model, onProtocolError } = this.options;
     const abandon = (error: string): Completion => {
       this.hangUp();
-      this.restartAt_ms = this.clock.monotonic() + RESTART_DELAY_MS;
+      this.restartAtMs = this.clock.monotonic() + RESTART_DELAY_MS;
       return { type: "info", value: invocation.value, error };
     };
-    const next = await raceTimeout(this.clock, limit_ms, events.next());
-    if (!next) return abandon(withLastLine(`the client printed no completion within ${limit_ms} ms`, this.log));
+    const next = await raceTimeout(this.clock, limitMs, events.next());
+    if (!next) return abandon(withLastLine(`the client printed no completion within ${limitMs} ms`, this.log));
     if (next.done) return abandon("the client was stopped");
     if (next.value.kind === "closed") {
       const { reason } = next.value;

@@ -9,7 +9,7 @@ import type { Workload } from "./workload.ts";
 
 export interface EvaluationContext {
   expect: Expectations;
-  injected_ms: number;
+  injectedMs: number;
   faults: readonly FaultPeriod[];
   /** Translates what a client calls a server, such as an IP address, into the name of its pod. */
   podName: (node: string) => string;
@@ -24,17 +24,17 @@ export function evaluateWorkload(
   steadyMs: number,
 ): WorkloadResult {
   const history = relativeHistory(recorded, context);
-  const verdict = checkWorkload(history, spec, steadyMs - context.injected_ms);
+  const verdict = checkWorkload(history, spec, steadyMs - context.injectedMs);
   const violation = protocolError && `its client violated the protocol: ${protocolError}`;
   const clientError = violation ?? crash;
   const result = { name: spec.name, model: spec.model, history, ...(clientError && { clientError }) };
   if (violation) {
-    const { writes, downtime_ms } = verdict;
-    return { ...result, writes, downtime_ms, anomalies: [], unproven: [violation] };
+    const { writes, downtimeMs } = verdict;
+    return { ...result, writes, downtimeMs, anomalies: [], unproven: [violation] };
   }
   const anomalies = explained(verdict.anomalies, context);
   const isTolerated = ({ kind, period }: Anomaly) =>
-    kind === "lost" && period !== undefined && period.to_ms - period.from_ms < durationToMs(context.expect.dataLoss ?? "0s");
+    kind === "lost" && period !== undefined && period.toMs - period.fromMs < durationToMs(context.expect.dataLoss ?? "0s");
   const tolerated = anomalies.find(isTolerated);
   const toleratedLoss = tolerated?.summary;
   // A database that loses everything would otherwise pass, as long as the workload is younger than the limit.
@@ -60,17 +60,17 @@ export function workloadProgress({ spec, history: recorded }: Recorded, context:
   return { name: spec.name, model: spec.model, history, anomalies: explained(found, context) };
 }
 
-const relativeHistory = (history: History, { injected_ms, podName }: EvaluationContext): History =>
+const relativeHistory = (history: History, { injectedMs, podName }: EvaluationContext): History =>
   history.map((operation) => ({
     ...operation,
-    invoked_ms: operation.invoked_ms - injected_ms,
-    completed_ms: operation.completed_ms - injected_ms,
+    invokedMs: operation.invokedMs - injectedMs,
+    completedMs: operation.completedMs - injectedMs,
     ...(operation.node !== undefined && { node: operation.replica ?? podName(operation.node) }),
   }));
 
 /** Adds the faults that they coincide with to the summaries. */
-function explained(anomalies: readonly Anomaly[], { faults, injected_ms }: EvaluationContext): Anomaly[] {
-  const relative = faults.map((fault) => ({ ...fault, from_ms: fault.from_ms - injected_ms, to_ms: fault.to_ms - injected_ms }));
+function explained(anomalies: readonly Anomaly[], { faults, injectedMs }: EvaluationContext): Anomaly[] {
+  const relative = faults.map((fault) => ({ ...fault, fromMs: fault.fromMs - injectedMs, toMs: fault.toMs - injectedMs }));
   return anomalies.map((anomaly) => ({ ...anomaly, summary: `${anomaly.summary}${circumstances(anomaly, relative)}` }));
 }
 
@@ -83,9 +83,9 @@ export const workloadFindings = (results: readonly WorkloadResult[]): Finding[] 
 /** The worst downtime and window of lost data. The window is unknown if the data wasn't read back, or if the lost writes can't be named. */
 export function workloadMetrics(results: readonly WorkloadResult[]): Pick<Metrics, "downtime" | "dataLoss"> {
   if (results.length === 0) return {};
-  const downtime = Math.max(...results.map(({ downtime_ms }) => downtime_ms));
-  const windows_ms = results.flatMap(({ lostWindow }) => (lostWindow ? [lostWindow.to_ms - lostWindow.from_ms] : []));
-  if (windows_ms.length > 0) return { downtime, dataLoss: Math.max(...windows_ms) };
+  const downtime = Math.max(...results.map(({ downtimeMs }) => downtimeMs));
+  const windowsMs = results.flatMap(({ lostWindow }) => (lostWindow ? [lostWindow.toMs - lostWindow.fromMs] : []));
+  if (windowsMs.length > 0) return { downtime, dataLoss: Math.max(...windowsMs) };
   // A register's lost write leaves no trace if it is overwritten before the next read.
   if (results.every(({ model }) => model === "register")) return { downtime };
   const mayHaveLost = ({ unproven, anomalies }: WorkloadResult) =>

@@ -106,7 +106,7 @@ export function execCommand(workload: WorkloadSpec, pod: Pod, install: Install):
 function builtInCommand(workload: WorkloadSpec, install: Install): string[] {
   const client = BUILT_IN_CLIENTS.find((name) => name in workload);
   const { model, singlePrimary = false } = workload;
-  const settings = { client, config: client && workload[client], model, singlePrimary, timeout_ms: durationToMs(workload.timeout) };
+  const settings = { client, config: client && workload[client], model, singlePrimary, timeoutMs: durationToMs(workload.timeout) };
   const declared = new Set(workload.env.map(({ name }) => name));
   const addPrefix = (reference: string, name: string) => (declared.has(name) ? `$(${VARIABLE_PREFIX}${name})` : reference);
   return [...nodeCommand(install, "workload"), JSON.stringify(settings).replace(/\$\((\w+)\)/g, addPrefix)];

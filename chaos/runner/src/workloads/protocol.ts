@@ -4,7 +4,7 @@ import type { ClientOperation, Invocation, ModelName, Value } from "@flotilla/ch
 import { boundedOutput } from "../watch/output.ts";
 import type { Replica } from "./replicas.ts";
 
-const TEXT_LENGTH_MAX = 200;
+const MAX_TEXT_LENGTH = 200;
 
 export type Completion = Pick<ClientOperation, "type" | "value" | "error" | "node" | "term">;
 
@@ -68,4 +68,4 @@ function resultOf(fields: Record<string, unknown>, isList: boolean): Value {
 
 /** One short line that is safe to print. */
 const brief = (value: unknown): string =>
-  boundedOutput((typeof value === "string" ? value : JSON.stringify(value)).slice(0, TEXT_LENGTH_MAX)).replace(/\s+/g, " ");
+  boundedOutput((typeof value === "string" ? value : JSON.stringify(value)).slice(0, MAX_TEXT_LENGTH)).replace(/\s+/g, " ");

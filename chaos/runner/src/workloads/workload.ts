@@ -132,7 +132,7 @@ export class Workload {
     return new WorkloadClient(this.deps.clock, {
       name: `client ${index}`,
       model: this.spec.model,
-      timeout_ms: durationToMs(this.spec.timeout),
+      timeoutMs: durationToMs(this.spec.timeout),
       spawn: (output) => this.pods.spawn(index, output),
       record: (operation) => this.record(operation),
       onProtocolError: ({ message }) => {

@@ -53,17 +53,17 @@ export class Workloads {
 
   /** Returns callbacks that also record when the fault begins and ends. */
   observe(injection: Injection, callbacks: InjectionCallbacks): InjectionCallbacks {
-    const fault = { ...clauseOf(injection), from_ms: 0, to_ms: Infinity };
+    const fault = { ...clauseOf(injection), fromMs: 0, toMs: Infinity };
     this.rememberPods();
     return {
-      injected: (unix_ms) => {
-        fault.from_ms = callbacks.injected(unix_ms);
-        if (injection.kind === "once") fault.to_ms = fault.from_ms;
+      injected: (unixMs) => {
+        fault.fromMs = callbacks.injected(unixMs);
+        if (injection.kind === "once") fault.toMs = fault.fromMs;
         this.faults.push(fault);
-        return fault.from_ms;
+        return fault.fromMs;
       },
       healed: () => {
-        fault.to_ms = this.deps.clock.monotonic();
+        fault.toMs = this.deps.clock.monotonic();
         callbacks.healed();
       },
     };
@@ -73,7 +73,7 @@ export class Workloads {
    * Reads the final state, deletes the clients, checks their histories and runs the checks. Call it when the clients have stopped.
    * @param recovery undefined if the run was aborted. Nothing is read then, since the system may be in the middle of a failover
    */
-  async finish({ steadyMs, injected_ms }: Window, recovery: { isSteady: boolean; faultsEndedMs: number } | undefined): Promise<Checked> {
+  async finish({ steadyMs, injectedMs }: Window, recovery: { isSteady: boolean; faultsEndedMs: number } | undefined): Promise<Checked> {
     const { deps, workloads } = this;
     const { checks, expect } = this.experiment.spec;
     await Promise.all(
@@ -82,21 +82,21 @@ export class Workloads {
         await workload.close().catch((error) => deps.log.warn("can't delete a workload's pods", { error: errorMessage(error) }));
       }),
     );
-    const context = this.context(injected_ms);
+    const context = this.context(injectedMs);
     const results = workloads.map((workload) => evaluateWorkload(workload, context, steadyMs));
     const findings = [...workloadFindings(results), ...(recovery?.isSteady ? await runChecks(checks, deps) : [])];
     const isInterrupted = deps.signal.aborted && workloads.length + checks.length > 0;
     return { results, findings, metrics: workloadMetrics(results), isInterrupted };
   }
 
-  progress(injected_ms: number): WorkloadProgress[] {
-    const context = this.context(injected_ms);
+  progress(injectedMs: number): WorkloadProgress[] {
+    const context = this.context(injectedMs);
     return this.workloads.map((workload) => workloadProgress(workload, context));
   }
 
-  private context(injected_ms: number): EvaluationContext {
+  private context(injectedMs: number): EvaluationContext {
     this.rememberPods();
-    return { expect: this.experiment.spec.expect, injected_ms, faults: this.faults, podName: (node) => this.podName(node) };
+    return { expect: this.experiment.spec.expect, injectedMs, faults: this.faults, podName: (node) => this.podName(node) };
   }
 
   private podName(node: string): string {

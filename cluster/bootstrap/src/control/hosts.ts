@@ -27,9 +27,9 @@ export class HostNode implements AgentNode {
     this.channel = new Channel(`unix://${socket}`, { clock });
   }
 
-  call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms?: number): Promise<R> {
+  call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeoutMs?: number): Promise<R> {
     const unreachable = `the agent of ${this.name} can't be reached at ${joinHostPort(this.address, AGENT_PORT)}. The host is down, its firewall blocks that port, or it has joined with kubeadm`;
-    return callAgent(this.channel, method, request, { timeout_ms, unreachable });
+    return callAgent(this.channel, method, request, { timeoutMs, unreachable });
   }
 }
 

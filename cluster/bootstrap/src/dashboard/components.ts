@@ -15,7 +15,7 @@ const HEARTBEAT_TIMEOUT_MS = 25_000;
 /** Detects kubelets that have stopped renewing their Lease. It only tracks changes of `renewTime`, because host clocks may be skewed. */
 class KubeletHeartbeats {
   private readonly clock: Clock;
-  private renewals = new Map<string, { renewTime: string | undefined; at_ms: number }>();
+  private renewals = new Map<string, { renewTime: string | undefined; atMs: number }>();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -23,18 +23,18 @@ class KubeletHeartbeats {
 
   async poll(api: ApiClient): Promise<void> {
     const { items } = await api.list(Leases, { namespace: "kube-node-lease" });
-    const now_ms = this.clock.monotonic();
+    const nowMs = this.clock.monotonic();
     this.renewals = new Map(
       items.map(({ metadata: { name = "" }, spec }) => {
         const before = this.renewals.get(name);
-        return [name, before && before.renewTime === spec?.renewTime ? before : { renewTime: spec?.renewTime, at_ms: now_ms }];
+        return [name, before && before.renewTime === spec?.renewTime ? before : { renewTime: spec?.renewTime, atMs: nowMs }];
       }),
     );
   }
 
   stateOf(node: string): ProcessEntry["state"] {
-    const at_ms = this.renewals.get(node)?.at_ms ?? Number.NEGATIVE_INFINITY;
-    return this.clock.monotonic() - at_ms > HEARTBEAT_TIMEOUT_MS ? "unreachable" : "running";
+    const atMs = this.renewals.get(node)?.atMs ?? Number.NEGATIVE_INFINITY;
+    return this.clock.monotonic() - atMs > HEARTBEAT_TIMEOUT_MS ? "unreachable" : "running";
   }
 }
 
@@ -43,8 +43,8 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
   const kubelets = new KubeletHeartbeats(clock);
   return {
     name: "components",
-    watched_ms: 1000,
-    idle_ms: 10_000,
+    watchedMs: 1000,
+    idleMs: 10_000,
     async poll(cluster) {
       const api = cluster.apiClient();
       const [all, pods] = await Promise.all([api.list(Nodes), api.list(Pods, STATIC_PODS), kubelets.poll(api)]);

@@ -28,7 +28,7 @@ function fakeActor(done: string[]) {
       apply: async () => void done.push("hits"),
       heal: async () => void done.push("healed"),
       effect,
-      since_ms: 1,
+      sinceMs: 1,
     }),
     pinTarget: async (fault) => fault,
     save() {},

@@ -16,7 +16,7 @@ export async function clusterExists(clock: Clock, addresses: readonly string[]):
     if (!(await isTcpReachable(address, KUBELET_PORT))) throw new Error(`${address} is unreachable`);
   };
   const any = () => Promise.any(addresses.map(probe));
-  return retry(clock, { timeout_ms: START_MS, interval_ms: 1000 }, any).then(
+  return retry(clock, { timeoutMs: START_MS, intervalMs: 1000 }, any).then(
     () => true,
     () => false,
   );

@@ -57,7 +57,7 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNo
       serviceSubnet: node.serviceSubnet,
       failover: node.failover,
       controlPlaneEndpoint: endpoint,
-      tokenTtl_ms: 0,
+      tokenTtlMs: 0,
       skipTokenPrint: true,
       uploadCerts: "permanent",
       encryptPodNetwork: false,
@@ -73,7 +73,7 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNo
       discoveryToken: token,
       bootstrapToken: token,
       hashes: [],
-      discoveryTimeout_ms: JOIN_MS,
+      discoveryTimeoutMs: JOIN_MS,
       behindNat: false,
       controlPlane: isControlPlane ? { certificateKey, certificateNames } : undefined,
       // The pod keeps its network when its container restarts, so an interrupted attempt may have left the bridge.

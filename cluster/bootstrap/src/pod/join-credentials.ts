@@ -56,7 +56,7 @@ export function syncJoinCredentials(deps: HostDeps, read: () => JoinCredentials)
 async function accept(deps: HostDeps, { token, certificateKey }: JoinCredentials): Promise<void> {
   const client = clientOf(deps, "admin.conf");
   try {
-    await putAll(client, deps.clock, [tokenSecret({ token, ttl_ms: 0, description: DESCRIPTION }, deps.clock.now())]);
+    await putAll(client, deps.clock, [tokenSecret({ token, ttlMs: 0, description: DESCRIPTION }, deps.clock.now())]);
     await uploadCertificates(deps, client, certificateKey, false);
     const description = Buffer.from(DESCRIPTION).toString("base64");
     for (const { metadata, data } of await listTokens(client)) {

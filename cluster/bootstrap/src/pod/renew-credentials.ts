@@ -18,7 +18,7 @@ export async function renewCredentials(deps: HostDeps, layout: HostLayout, { ord
     return;
   }
   deps.terminal.print("[certs] The kubelet's certificate has expired. Requesting a new one");
-  const cluster = await discover(deps, { endpoint, token, hashes: [], timeout_ms: Number.POSITIVE_INFINITY });
+  const cluster = await discover(deps, { endpoint, token, hashes: [], timeoutMs: Number.POSITIVE_INFINITY });
   writeBootstrapKubeconfig(layout, bootstrapClientConfig(cluster, token));
   rmSync(join(layout.host.kubernetes, "kubelet.conf"), { force: true });
 }

@@ -17,7 +17,7 @@ const POLL_INTERVAL_MS = 500;
 /** Waits until the API server serves all kinds. The controller creates the CRD of WorkflowNode last. @throws UsageError */
 export async function waitForKinds(api: ApiClient, clock: Clock): Promise<void> {
   let problem = "";
-  for (const deadline_ms = clock.monotonic() + INSTALL_TIMEOUT_MS; clock.monotonic() < deadline_ms; await sleep(clock, POLL_INTERVAL_MS)) {
+  for (const deadlineMs = clock.monotonic() + INSTALL_TIMEOUT_MS; clock.monotonic() < deadlineMs; await sleep(clock, POLL_INTERVAL_MS)) {
     try {
       // This request is cheap as long as it fails, unlike a list of all schemas.
       await api.get(CustomResourceDefinitions, `workflownodes.${GROUP}`);

@@ -26,7 +26,7 @@ const COLUMNS: Columns = {
     STATE: ({ state }) => state,
     INSTANCE: ({ instance }) => instance,
     ZONE: ({ zone }) => zone,
-    SIZE: ({ size_bytes }) => `${size_bytes / 2 ** 30}Gi`,
+    SIZE: ({ sizeBytes }) => `${sizeBytes / 2 ** 30}Gi`,
   },
   "load-balancers": {
     ID: ({ id }) => id,

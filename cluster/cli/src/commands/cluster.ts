@@ -67,8 +67,8 @@ const EXIT_TIMEOUT_MS = 5000;
 
 /** Waits until flotillad has exited, which removes its socket. */
 async function waitForDaemonExit(context: Context, socket: string): Promise<void> {
-  const deadline_ms = context.clock.monotonic() + EXIT_TIMEOUT_MS;
-  while (existsSync(socket) && context.clock.monotonic() < deadline_ms) {
+  const deadlineMs = context.clock.monotonic() + EXIT_TIMEOUT_MS;
+  while (existsSync(socket) && context.clock.monotonic() < deadlineMs) {
     await new Promise<void>((resolve) => context.clock.setTimeout(resolve, 20));
   }
 }

@@ -28,6 +28,6 @@ export function hostDrillCommands(program: Command, context: Context): void {
     .option("--discard", DISCARD_HELP)
     .action((names: string[], options) => {
       const { seed, only, combinations, timeout, discard } = options;
-      return run({ action: "test", names, seed, only, combinations, discard, symptomTimeout_ms: timeout * 1000 }, options);
+      return run({ action: "test", names, seed, only, combinations, discard, symptomTimeoutMs: timeout * 1000 }, options);
     });
 }

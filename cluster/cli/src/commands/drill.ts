@@ -4,10 +4,10 @@ import { type Command, Option, type OptionValues } from "commander";
 import { UsageError } from "../errors.ts";
 import { common, count, DISCARD_HELP } from "./common.ts";
 
-const SEED_MAX = 2 ** 31 - 1;
+const MAX_SEED = 2 ** 31 - 1;
 const FORCE = "start the drill although it may disrupt your own objects in the cluster";
 
-export const seedOption = (description: string): Option => new Option("--seed <seed>", description).argParser(count(0, SEED_MAX));
+export const seedOption = (description: string): Option => new Option("--seed <seed>", description).argParser(count(0, MAX_SEED));
 
 /** Adds a subcommand of `flotilla drill` with the options that all of them have. */
 export const drillSubcommand = (drill: Command, usage: string, summary: string, isDefault = false): Command =>

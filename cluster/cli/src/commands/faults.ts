@@ -6,9 +6,9 @@ import { UsageError } from "../errors.ts";
 import { common, count } from "./common.ts";
 
 const duration = (text: string): number => {
-  const value_ms = parseDuration(text);
-  if (value_ms === undefined || value_ms <= 0) throw new InvalidArgumentError("Use a duration such as 30s or 5m.");
-  return value_ms;
+  const valueMs = parseDuration(text);
+  if (valueMs === undefined || valueMs <= 0) throw new InvalidArgumentError("Use a duration such as 30s or 5m.");
+  return valueMs;
 };
 
 /** Adds the commands for single faults: inject, show and stop. */

@@ -6,7 +6,7 @@ const started = {
   name: "flotilla",
   kubeconfig: { server: "https://127.0.0.1:6443", context: "flotilla-flotilla" },
   file: "/home/me/.kube/config",
-  elapsed_s: 12.34,
+  elapsedSeconds: 12.34,
   services: "http://localhost:7080/",
   page: "http://127.0.0.1:7069/?token=x",
 };

@@ -6,7 +6,7 @@ export interface StartedCluster {
   kubeconfig: Pick<KubeconfigReply, "server" | "context">;
   /** The kubeconfig file with the cluster's context. */
   file: string;
-  elapsed_s: number;
+  elapsedSeconds: number;
   /** URLs of the Service proxy and the dashboard. */
   services: string;
   page: string;
@@ -20,7 +20,7 @@ export interface StartedCluster {
  * @param removal the command that removes the cluster, if it is in a container. The user then runs all commands outside of it.
  */
 export function nextSteps(started: StartedCluster, command: string, removal?: string): string {
-  const { name, kubeconfig, file, elapsed_s, services, page: dashboardUrl, isFederation } = started;
+  const { name, kubeconfig, file, elapsedSeconds, services, page: dashboardUrl, isFederation } = started;
   const flag = name === DEFAULT_NAME ? "" : ` --name ${name}`;
   const kubectl = removal ? command.replace(/flotilla$/, "kubectl") : "kubectl";
   // A TTY would change the line endings.
@@ -39,7 +39,7 @@ export function nextSteps(started: StartedCluster, command: string, removal?: st
   ];
   return [
     "",
-    `Cluster "${name}" is up after ${elapsed_s.toFixed(1)} s: ${kubeconfig.server}${removal ? "" : `, context ${kubeconfig.context} in ${file}`}`,
+    `Cluster "${name}" is up after ${elapsedSeconds.toFixed(1)} s: ${kubeconfig.server}${removal ? "" : `, context ${kubeconfig.context} in ${file}`}`,
     ...(isFederation ? [] : [`Open your Services and Ingresses in your browser: ${services}`]),
     `Dashboard: ${dashboardUrl}`,
     "",

@@ -25,7 +25,7 @@ export function nodeExecCommands(program: Command, context: Context): void {
         const node = nodes.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
         if (!node) throw new Error("no control plane node is running; see: flotilla status");
         const { etcdctlArgv } = await control.call(ControlService.nodeShell, { node });
-        noteCommand(settings, { at_ms: context.clock.now(), text: ["etcdctl", ...rest].join(" ") });
+        noteCommand(settings, { atMs: context.clock.now(), text: ["etcdctl", ...rest].join(" ") });
         // Entering a rootless cluster resets the working directory.
         const etcdctl = ["env", `--chdir=${process.cwd()}`, process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
         process.exitCode = await runLocally([...etcdctlArgv, ...etcdctl, ...rest], context.hostEnv.path);
@@ -39,7 +39,7 @@ export function nodeExecCommands(program: Command, context: Context): void {
       const { command, options } = splitOptions(ssh, rest);
       return withControl(context, { ...before, ...options }, async ({ control, settings }) => {
         const { agentSocket } = await control.call(ControlService.nodeShell, { node });
-        noteCommand(settings, { at_ms: context.clock.now(), text: ["ssh", node, ...command].join(" ") });
+        noteCommand(settings, { atMs: context.clock.now(), text: ["ssh", node, ...command].join(" ") });
         process.exitCode = await runOnNode(node, agentSocket, command, context);
       });
     });

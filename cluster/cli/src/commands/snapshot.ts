@@ -50,7 +50,7 @@ export function snapshotCommands(program: Command, context: Context): void {
           return context.print(`${JSON.stringify(items, null, 2)}\n`);
         }
         if (snapshots.length === 0) return context.printErr("No snapshots found. Create one with: flotilla snapshot save NAME\n");
-        const age = (created_ms: number) => humanDuration(context.clock.now() - created_ms);
+        const age = (createdMs: number) => humanDuration(context.clock.now() - createdMs);
         const rows = snapshots.map(({ name, nodes, sizeBytes, createdMs }) => [name, String(nodes), siBytes(sizeBytes), age(createdMs)]);
         context.print(table([["NAME", "NODES", "SIZE", "AGE"], ...rows]));
       }),

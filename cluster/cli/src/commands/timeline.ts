@@ -26,11 +26,11 @@ export function timelineCommand(program: Command, context: Context): void {
     .option("--save <file>", "save the dashboard for this period as a standalone HTML file")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
-        const since_ms = parseDuration(options.since);
-        if (since_ms === undefined || since_ms <= 0) throw new UsageError(`--since "${options.since}": use a duration such as 30s or 1h`);
+        const sinceMs = parseDuration(options.since);
+        if (sinceMs === undefined || sinceMs <= 0) throw new UsageError(`--since "${options.since}": use a duration such as 30s or 1h`);
         checkUnlocked(settings);
         const { url } = await control.call(ControlService.dashboard, { once: true });
-        const from = context.clock.now() - since_ms;
+        const from = context.clock.now() - sinceMs;
         if (options.save) {
           writeOutputFile(options.save, await fetchDashboard(url, `file?from=${from}`), SAVED_TIMELINE);
           return context.print(`Saved. Open it in a browser: ${resolve(options.save)}\n`);

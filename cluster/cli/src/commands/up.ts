@@ -138,7 +138,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
     context,
     options,
     async ({ control, settings }) => {
-      const start_ms = context.clock.monotonic();
+      const startMs = context.clock.monotonic();
       const request = { config, timeoutMs: options.timeout * 1000 };
       const source = { path: options.from, allowHostAccess: options.allowHostAccess === true };
       const call = options.from
@@ -153,7 +153,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
       });
       const file = await addContext(settings, kubeconfig.yaml, context.clock);
       if (failure) throw failure;
-      const elapsed_s = (context.clock.monotonic() - start_ms) / 1000;
+      const elapsedSeconds = (context.clock.monotonic() - startMs) / 1000;
       // Users may have removed the proxy for Ingresses.
       const ingress = { namespace: "kube-system", name: "ingress", colocated: false };
       const { urls } = await control.call(ControlService.serviceUrl, ingress).catch((error) => {
@@ -170,7 +170,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
           ingress: urls[0],
           services,
           page: dashboardUrl,
-          elapsed_s: Number(elapsed_s.toFixed(2)),
+          elapsedSeconds: Number(elapsedSeconds.toFixed(2)),
         };
         context.print(`${JSON.stringify(result, null, 2)}\n`);
         return;
@@ -179,7 +179,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
         name: settings.name,
         kubeconfig,
         file,
-        elapsed_s,
+        elapsedSeconds,
         services,
         page: dashboardUrl,
         isFederation: options.federation === true,

@@ -42,7 +42,7 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
         const rewrite = (command: string) => context.rewriteHints(`: ${command}`).slice(2);
         const text = explanationText(found, {
           language,
-          now_ms: snapshot.now_ms,
+          nowMs: snapshot.nowMs,
           verbose: options.verbose === true,
           rewriteHints: rewrite,
         });

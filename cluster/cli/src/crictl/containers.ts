@@ -102,15 +102,15 @@ interface LogsOptions {
 async function logs(session: Session, id: string, { follow = false, previous, timestamps = false, tail, since }: LogsOptions) {
   const { clock } = session;
   if (!/^-?\d+$/.test(tail)) throw new Error(`invalid value "${tail}" for flag --tail`);
-  const since_ms = since === undefined ? 0 : clock.now() - (parseDuration(since) ?? clock.now() - Date.parse(since));
-  if (Number.isNaN(since_ms)) throw new Error(`invalid value "${since}" for flag --since`);
+  const sinceMs = since === undefined ? 0 : clock.now() - (parseDuration(since) ?? clock.now() - Date.parse(since));
+  if (Number.isNaN(sinceMs)) throw new Error(`invalid value "${since}" for flag --since`);
   const { status } = await statusOf(session, id);
   const attempt = status.metadata?.attempt ?? 0;
   if (previous && attempt === 0) throw new Error(`previous terminated container ${status.metadata?.name} not found`);
   const path = previous ? status.logPath.replace(/\d+\.log$/, `${attempt - 1}.log`) : status.logPath;
   await session.streamLog(
     path,
-    { follow, timestamps, since_ms, ...(Number(tail) >= 0 && { tailLines: Number(tail) }) },
+    { follow, timestamps, sinceMs, ...(Number(tail) >= 0 && { tailLines: Number(tail) }) },
     {
       clock,
       running: async () => !previous && (await statusOf(session, id)).status.state === STATES.running,
@@ -126,12 +126,12 @@ async function stats({ call, clock, print }: Session, id = ""): Promise<void> {
   const rows = (await sample()).flatMap(({ attributes, cpu, memory, writableLayer }) => {
     const earlier = before.get(attributes?.id);
     if (!attributes || !cpu?.usageCoreNanoSeconds || !earlier?.usageCoreNanoSeconds) return [];
-    const used_ns = cpu.usageCoreNanoSeconds.value - earlier.usageCoreNanoSeconds.value;
-    const elapsed_ns = Number(BigInt(cpu.timestamp) - BigInt(earlier.timestamp));
+    const usedNs = cpu.usageCoreNanoSeconds.value - earlier.usageCoreNanoSeconds.value;
+    const elapsedNs = Number(BigInt(cpu.timestamp) - BigInt(earlier.timestamp));
     const row = [
       shortId(attributes.id),
       attributes.metadata?.name ?? "",
-      (elapsed_ns > 0 ? (100 * used_ns) / elapsed_ns : 0).toFixed(2),
+      (elapsedNs > 0 ? (100 * usedNs) / elapsedNs : 0).toFixed(2),
       size(memory?.workingSetBytes?.value ?? 0, 4),
       size(writableLayer?.usedBytes?.value ?? 0, 4),
       String(writableLayer?.inodesUsed?.value ?? 0),

@@ -8,14 +8,14 @@ import { runCrictl } from "./program.ts";
 
 const clock = new FakeClock();
 const secondsAgo = (seconds: number) => `${clock.now() - seconds * 1000}000000`;
-const container = (letter: string, name: string, age_s: number) =>
+const container = (letter: string, name: string, ageSeconds: number) =>
   Container.create({
     id: letter.repeat(64),
     podSandboxId: "f".repeat(64),
     metadata: { name, attempt: 2 },
     image: { image: `sha256:${"1".repeat(64)}` },
     state: ContainerState.CONTAINER_RUNNING,
-    createdAt: secondsAgo(age_s),
+    createdAt: secondsAgo(ageSeconds),
     labels: { "io.kubernetes.pod.name": `${name}-cp1`, "io.kubernetes.pod.namespace": "kube-system" },
   });
 const ETCD = container("a", "etcd", 300);

@@ -16,8 +16,8 @@ export const timestamp = (nanos: string): string =>
   nanos === "0" ? "0001-01-01T00:00:00Z" : new Date(toMilliseconds(nanos)).toISOString();
 
 /** Formats an age as Docker's go-units does: "5 seconds ago", "About a minute ago". */
-export function ago(elapsed_ms: number): string {
-  const seconds = Math.floor(elapsed_ms / 1000);
+export function ago(elapsedMs: number): string {
+  const seconds = Math.floor(elapsedMs / 1000);
   const minutes = Math.floor(seconds / 60);
   const hours = Math.round(seconds / 3600);
   if (seconds < 1) return "Less than a second ago";

@@ -17,9 +17,9 @@ export interface ClientOptions {
   dial: Dial | undefined;
   endpoints: readonly string[];
   tls: TlsOptions | undefined;
-  timeout_ms: number;
-  /** How long to wait for a connection to each endpoint. Without it, connecting counts towards `timeout_ms`. */
-  dialTimeout_ms: number | undefined;
+  timeoutMs: number;
+  /** How long to wait for a connection to each endpoint. Without it, connecting counts towards `timeoutMs`. */
+  dialTimeoutMs: number | undefined;
 }
 
 /** One client address of a member. */
@@ -62,9 +62,9 @@ export class EtcdClient {
 
   /** Calls one member. @throws RpcError */
   async callAt<Q, R>(channel: Channel, method: UnaryMethod<Q, R>, request: Q, options: CallOptions = {}): Promise<R> {
-    const { timeout_ms, dialTimeout_ms } = this.options;
-    if (dialTimeout_ms !== undefined) await channel.ready(dialTimeout_ms);
-    return channel.call(method, request, { timeout_ms, ...options });
+    const { timeoutMs, dialTimeoutMs } = this.options;
+    if (dialTimeoutMs !== undefined) await channel.ready(dialTimeoutMs);
+    return channel.call(method, request, { timeoutMs, ...options });
   }
 
   /**
@@ -74,7 +74,7 @@ export class EtcdClient {
   async connected(): Promise<Channel> {
     for (const [i, { channel }] of this.endpoints.entries()) {
       try {
-        await channel.ready(this.options.dialTimeout_ms ?? this.options.timeout_ms);
+        await channel.ready(this.options.dialTimeoutMs ?? this.options.timeoutMs);
         return channel;
       } catch (error) {
         if (i === this.endpoints.length - 1) throw error;

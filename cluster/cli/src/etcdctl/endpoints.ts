@@ -82,12 +82,12 @@ export function addEndpointCommands(program: Command, add: Add): void {
   add(endpoint, "health", "Checks the healthiness of endpoints specified in `--endpoints` flag", async (session, _args, { cluster }) => {
     const { client, clock, print, printErr } = session;
     const checks = (await client.selectEndpoints(cluster)).map(async ({ address, channel }) => {
-      const start_ms = clock.monotonic();
+      const startMs = clock.monotonic();
       const problem = await client.callAt(channel, KVService.range, RangeRequest.create({ key: Buffer.from("health") })).then(
         () => undefined,
         (error: Error) => error.message,
       );
-      const took = `${(clock.monotonic() - start_ms).toFixed(3)}ms`;
+      const took = `${(clock.monotonic() - startMs).toFixed(3)}ms`;
       if (problem === undefined) print(`${address} is healthy: successfully committed proposal: took = ${took}\n`);
       else printErr(`${address} is unhealthy: failed to commit proposal: ${problem}\n`);
       return problem === undefined;

@@ -88,7 +88,7 @@ async function lock(session: Session, [name = "", ...command]: string[], { ttl }
     await client.call(LeaseService.leaseRevoke, { ID }).catch(() => {}); // the lease has expired, or will without renewals
   };
   try {
-    const acquired = client.call(LockService.lock, { name: Buffer.from(name), lease: ID }, { timeout_ms: undefined!, signal: interrupted });
+    const acquired = client.call(LockService.lock, { name: Buffer.from(name), lease: ID }, { timeoutMs: undefined!, signal: interrupted });
     const { key, header } = await acquired;
     if (command.length > 0) {
       const code = await session.run(command, { ETCD_LOCK_KEY: key.toString(), ETCD_LOCK_REV: String(header?.revision) });

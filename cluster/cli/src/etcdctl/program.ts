@@ -41,8 +41,8 @@ export function createProgram(deps: CtlDeps): Command {
         dial: deps.dial,
         endpoints: options["endpoints"].split(","),
         tls: tlsOf(options),
-        timeout_ms: timeoutOf("--command-timeout", options["commandTimeout"]),
-        dialTimeout_ms: options["dialTimeout"] === undefined ? undefined : timeoutOf("--dial-timeout", options["dialTimeout"]),
+        timeoutMs: timeoutOf("--command-timeout", options["commandTimeout"]),
+        dialTimeoutMs: options["dialTimeout"] === undefined ? undefined : timeoutOf("--dial-timeout", options["dialTimeout"]),
       });
       try {
         await handler({ ...deps, client, format: options["writeOut"] as Format }, command.args, options);

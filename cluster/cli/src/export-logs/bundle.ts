@@ -16,7 +16,7 @@ import { exportedFiles, readTail, storedSecrets } from "./files.ts";
 import { apiState, daemonStatus } from "./live-state.ts";
 import { createRedactor, passwordsInUrls } from "./redact.ts";
 
-const BUNDLE_BYTES_MAX = 200 * 1024 * 1024;
+const MAX_BUNDLE_BYTES = 200 * 1024 * 1024;
 
 export interface ExportDeps {
   clock: Clock;
@@ -52,13 +52,13 @@ export async function exportLogs(
   ]);
   const redact = createRedactor([...storedSecrets(layout), ...deps.proxies.flatMap(passwordsInUrls), ...(api?.secrets ?? [])]);
   let files = 0;
-  let written_bytes = 0;
+  let writtenBytes = 0;
   const write = (name: string, text: string | undefined) => {
     if (text === undefined) return;
     mkdirSync(dirname(join(dir, name)), { recursive: true });
     writeFileSync(join(dir, name), redact(text), { flag: "wx" });
     files++;
-    written_bytes += text.length;
+    writtenBytes += text.length;
   };
 
   write("version.txt", versions());
@@ -67,7 +67,7 @@ export async function exportLogs(
   for (const [name, text] of Object.entries(api?.files ?? {})) write(join("api", name), text);
   for (const path of exportedFiles(layout)) {
     const name = relative(stateDir, path);
-    if (written_bytes > BUNDLE_BYTES_MAX) {
+    if (writtenBytes > MAX_BUNDLE_BYTES) {
       missing.push(`${name} and all further files: the bundle is too large`);
       break;
     }

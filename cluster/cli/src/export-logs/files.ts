@@ -6,7 +6,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 import { passwordsInUrls } from "./redact.ts";
 
-const FILE_BYTES_MAX = 2 * 1024 * 1024;
+const MAX_FILE_BYTES = 2 * 1024 * 1024;
 
 const UNREADABLE = ["ENOENT", "ENOTDIR", "EACCES", "EIO"];
 
@@ -63,7 +63,7 @@ export function readTail(path: string): string {
   try {
     const stats = fstatSync(fd);
     if (!stats.isFile()) throw new Error("it is not a regular file");
-    const start = Math.max(0, stats.size - FILE_BYTES_MAX);
+    const start = Math.max(0, stats.size - MAX_FILE_BYTES);
     const buffer = Buffer.alloc(stats.size - start);
     const text = buffer.toString("utf8", 0, readSync(fd, buffer, 0, buffer.length, start));
     // A credential in a partial line wouldn't be recognized.

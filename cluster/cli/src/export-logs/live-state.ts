@@ -11,7 +11,7 @@ import { withApi } from "../why/with-api.ts";
 import { valuesOfSecrets } from "./redact.ts";
 
 const TIMEOUT_MS = 10_000;
-const OBJECTS_MAX = 2000;
+const MAX_OBJECTS = 2000;
 
 /** Returns the status of nodes and components. It doesn't start flotillad, because that would change what is being reported. */
 export async function daemonStatus(clock: Clock, { controlSocket }: Layout): Promise<string> {
@@ -47,7 +47,7 @@ export function summarizePod({ metadata, spec, status }: Pod): object {
 export function apiState(clock: Clock, { state }: Layout): Promise<{ files: Record<string, string>; secrets: string[] }> {
   return withApi(clock, state, ({ api }) =>
     withTimeout(clock, TIMEOUT_MS, async (signal) => {
-      const list = async <T extends KubeObject>(type: ResourceType<T>) => (await api.list(type, { limit: OBJECTS_MAX, signal })).items;
+      const list = async <T extends KubeObject>(type: ResourceType<T>) => (await api.list(type, { limit: MAX_OBJECTS, signal })).items;
       const [nodes, pods, events, secrets] = await Promise.all([list(Nodes), list(Pods), list(Events), api.list(Secrets, { signal })]);
       const toYaml = (items: readonly object[]) =>
         stringify(items, (key, value) => (key === "managedFields" ? undefined : value), { lineWidth: 0 });

@@ -3,9 +3,9 @@ import type { Secret } from "@flotilla/api";
 const REDACTED = "[redacted]";
 
 /** Shorter values, such as "true" or "admin", also occur in ordinary log lines. */
-const SECRET_LENGTH_MIN = 6;
+const MIN_SECRET_LENGTH = 6;
 /** Longer values are whole files, which are redacted by their beginning and by `PATTERNS`. */
-const SECRET_LENGTH_MAX = 4096;
+const MAX_SECRET_LENGTH = 4096;
 
 /** The usual forms of credentials. The first group, if there is one, is kept. */
 const PATTERNS: readonly RegExp[] = [
@@ -32,9 +32,9 @@ const PATTERNS: readonly RegExp[] = [
 export function createRedactor(secrets: readonly string[]): (text: string) => string {
   const encoded = secrets
     .map((secret) => secret.trim().toWellFormed())
-    .filter((secret) => secret.length >= SECRET_LENGTH_MIN)
+    .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
     .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret), Buffer.from(secret).toString("base64")])
-    .map((secret) => secret.slice(0, SECRET_LENGTH_MAX));
+    .map((secret) => secret.slice(0, MAX_SECRET_LENGTH));
   // Longest first, since one value may contain another.
   const values = [...new Set(encoded)].sort((a, b) => b.length - a.length);
   return (text) => {

@@ -97,10 +97,10 @@ async function deleteOwned<T extends KubeObject>(api: ApiClient, type: ResourceT
 
 /** Polls until `check` returns a value. Returns undefined on timeout. */
 async function poll<T>(clock: Clock, check: () => Promise<T | undefined>): Promise<T | undefined> {
-  const deadline_ms = clock.monotonic() + TIMEOUT_MS;
+  const deadlineMs = clock.monotonic() + TIMEOUT_MS;
   for (;;) {
     const found = await check();
-    if (found !== undefined || clock.monotonic() > deadline_ms) return found;
+    if (found !== undefined || clock.monotonic() > deadlineMs) return found;
     await sleep(clock, POLL_INTERVAL_MS);
   }
 }

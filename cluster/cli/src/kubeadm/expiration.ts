@@ -3,14 +3,14 @@ import { errorMessage, table } from "@flotilla/base";
 import { CA_NAMES, type CaName, CERTIFICATES, caFile } from "./certificates.ts";
 import type { KubeadmDeps } from "./deps.ts";
 
-const UNITS_S = { y: 365 * 86_400, d: 86_400, h: 3600, m: 60, s: 1 };
+const UNITS_SECONDS = { y: 365 * 86_400, d: 86_400, h: 3600, m: 60, s: 1 };
 
 /** Formats a duration in its largest unit (upstream: apimachinery's duration.ShortHumanDuration). */
-function residualTime(duration_ms: number): string {
-  if (duration_ms < 0) return "<invalid>";
-  const seconds = duration_ms / 1000;
-  const [unit, size_s] = Object.entries(UNITS_S).find(([, each]) => seconds >= each) ?? ["s", 1];
-  return `${Math.floor(seconds / size_s)}${unit}`;
+function residualTime(durationMs: number): string {
+  if (durationMs < 0) return "<invalid>";
+  const seconds = durationMs / 1000;
+  const [unit, sizeSeconds] = Object.entries(UNITS_SECONDS).find(([, each]) => seconds >= each) ?? ["s", 1];
+  return `${Math.floor(seconds / sizeSeconds)}${unit}`;
 }
 
 /** Formats a time as "Jan 02, 2027 15:04 UTC". */
@@ -26,7 +26,7 @@ export function expirationTables(deps: KubeadmDeps): string {
     if (pem === undefined) return [`!MISSING! ${name}`];
     try {
       const notAfter = new Date(new X509Certificate(pem).validTo);
-      return [name, expiryText(notAfter), residualTime(notAfter.getTime() - deps.issueEnv.now_ms), ...more];
+      return [name, expiryText(notAfter), residualTime(notAfter.getTime() - deps.issueEnv.nowMs), ...more];
     } catch (error) {
       throw new Error(`failed to load the certificate ${name}: ${errorMessage(error)}`, { cause: error });
     }

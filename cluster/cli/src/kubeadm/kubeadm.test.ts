@@ -13,7 +13,7 @@ const SCHEDULER = "/etc/kubernetes/scheduler.conf";
 
 /** A control plane node with some of its certificates, `days` after they were issued. */
 function controlPlane(days: number) {
-  const env = { now_ms: CREATED_MS, random: seededRandom(1) };
+  const env = { nowMs: CREATED_MS, random: seededRandom(1) };
   const cas = createClusterCas(env);
   const { apiserver, scheduler } = issueControlPlane(cas, { node: "cp1", address: "172.30.0.11", extra: [] }, env);
   const access = { clusterName: "c", server: "https://cp1:6443", caCert: cas.ca.cert, grpcServers: ["cp1:6444"] };
@@ -34,7 +34,7 @@ function controlPlane(days: number) {
     const deps = {
       clusterName: "c",
       server: "https://172.30.0.1:6443",
-      issueEnv: { ...env, now_ms: CREATED_MS + days * DAY_MS },
+      issueEnv: { ...env, nowMs: CREATED_MS + days * DAY_MS },
       readFile: (path: string) => files.get(path),
       replaceFile: (path: string, content: string) => void files.set(path, content),
       print,

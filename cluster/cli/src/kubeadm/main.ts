@@ -13,7 +13,7 @@ process.stdout.on("error", () => process.exit(1)); // happens with `kubeadm ... 
 const deps: KubeadmDeps = {
   clusterName,
   server,
-  issueEnv: { now_ms: systemClock.now(), random: systemRandom },
+  issueEnv: { nowMs: systemClock.now(), random: systemRandom },
   readFile: (path) => unlessErrorCode(["ENOENT"], () => readFileSync(path, "utf8")),
   replaceFile: (path, text) => replaceFile(path, text, (statSync(path, { throwIfNoEntry: false })?.mode ?? 0o600) & 0o777),
   print: (text) => void process.stdout.write(text),

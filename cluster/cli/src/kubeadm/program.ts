@@ -41,8 +41,8 @@ function addCertsCommands(program: Command, deps: KubeadmDeps): void {
       .summary(summary)
       .option("--config <file>", "Path to a kubeadm configuration file, whose certificateValidityPeriod applies")
       .action(({ config }: { config?: string }) => {
-        const validity_ms = config === undefined ? undefined : configuredValidity_ms(deps, config);
-        for (const certificate of certificates) deps.print(`${renewOne(deps, certificate, validity_ms)}\n`);
+        const validityMs = config === undefined ? undefined : configuredValidityMs(deps, config);
+        for (const certificate of certificates) deps.print(`${renewOne(deps, certificate, validityMs)}\n`);
         deps.print(note);
       });
   add("all", "Renew all available certificates", CERTIFICATES, `\n${RESTART_NOTE}\n`);
@@ -50,29 +50,29 @@ function addCertsCommands(program: Command, deps: KubeadmDeps): void {
 }
 
 /** Returns what has happened. As upstream, a missing certificate and an external CA are no errors. */
-function renewOne(deps: KubeadmDeps, certificate: ManagedCertificate, validity_ms: number | undefined): string {
+function renewOne(deps: KubeadmDeps, certificate: ManagedCertificate, validityMs: number | undefined): string {
   const { description } = certificate;
   const current = certificate.read(deps);
   if (current === undefined) return `MISSING! ${description}`;
   const ca = readCa(deps, certificate.ca);
   if (!ca) return `Detected external ${certificate.ca}, ${description} can't be renewed`;
-  certificate.write(deps, renew(ca, current, deps.issueEnv, validity_ms));
+  certificate.write(deps, renew(ca, current, deps.issueEnv, validityMs));
   return `${description} renewed`;
 }
 
-function configuredValidity_ms(deps: KubeadmDeps, path: string): number | undefined {
+function configuredValidityMs(deps: KubeadmDeps, path: string): number | undefined {
   const text = deps.readFile(path);
   if (text === undefined) throw new Error(`unable to read config from "${path}": no such file or directory`);
   const config = [...parseAllDocuments(text)].find((document) => document.get("kind") === "ClusterConfiguration");
   if (!config || config.errors.length > 0) throw new Error(`"${path}" has no valid ClusterConfiguration`);
   const period = config.get("certificateValidityPeriod");
-  return period === undefined ? undefined : parsePeriod_ms(String(period));
+  return period === undefined ? undefined : parsePeriodMs(String(period));
 }
 
-function parsePeriod_ms(text: string): number {
-  const period_ms = parseDuration(text);
-  if (period_ms === undefined || period_ms <= 0) throw new Error(`invalid validity period "${text}": use a duration such as 8760h`);
-  return period_ms;
+function parsePeriodMs(text: string): number {
+  const periodMs = parseDuration(text);
+  if (periodMs === undefined || periodMs <= 0) throw new Error(`invalid validity period "${text}": use a duration such as 8760h`);
+  return periodMs;
 }
 
 function addKubeconfigCommands(program: Command, deps: KubeadmDeps): void {
@@ -88,7 +88,7 @@ function addKubeconfigCommands(program: Command, deps: KubeadmDeps): void {
       const ca = readCa(deps, "ca");
       if (!ca) throw new Error(`couldn't load the private key file ${caFile("ca", "key")}: only control plane nodes have it`);
       const subject = { commonName: clientName, organizations: org };
-      const credentials = issue(ca, { subject, usages: ["client"], validity_ms: parsePeriod_ms(validityPeriod) }, deps.issueEnv);
+      const credentials = issue(ca, { subject, usages: ["client"], validityMs: parsePeriodMs(validityPeriod) }, deps.issueEnv);
       deps.print(kubeconfigYaml({ clusterName: deps.clusterName, server: deps.server, caCert: ca.cert, user: clientName, credentials }));
     });
 }

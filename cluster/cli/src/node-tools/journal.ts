@@ -2,7 +2,7 @@ import type { NodeService } from "@flotilla/rpc/node";
 import type { NodeToolDeps } from "./units.ts";
 
 export interface JournalEntry {
-  time_ms: number;
+  timeMs: number;
   unit: string;
   message: string;
 }
@@ -14,13 +14,13 @@ const twoDigits = (value: number): string => String(value).padStart(2, "0");
 const timeOfDay = (date: Date): string => [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":");
 
 /** Formats an entry as journalctl's default output does, in local time. */
-export function shortLine({ time_ms, unit, message }: JournalEntry, hostname: string): string {
-  const date = new Date(time_ms);
+export function shortLine({ timeMs, unit, message }: JournalEntry, hostname: string): string {
+  const date = new Date(timeMs);
   return `${MONTHS[date.getMonth()]} ${twoDigits(date.getDate())} ${timeOfDay(date)} ${hostname} ${unit}: ${message}\n`;
 }
 
 /** Rewrites one of our JSON log lines in klog's text format, in which upstream's kubelet logs. Other lines are unchanged. */
-function klogText(line: string, time_ms: number): string {
+function klogText(line: string, timeMs: number): string {
   let fields: Record<string, unknown>;
   try {
     fields = JSON.parse(line);
@@ -29,7 +29,7 @@ function klogText(line: string, time_ms: number): string {
   }
   if (typeof fields?.["level"] !== "string") return line;
   const { level, msg, time: _time, component: _component, ...keys } = fields;
-  const date = new Date(time_ms);
+  const date = new Date(timeMs);
   const severity = level === "error" ? "E" : level === "warn" ? "W" : "I";
   const microseconds = String(date.getMilliseconds() * 1000).padStart(6, "0");
   const header = `${severity}${twoDigits(date.getMonth() + 1)}${twoDigits(date.getDate())} ${timeOfDay(date)}.${microseconds}]`;
@@ -44,13 +44,13 @@ const isLoggedError = (value: unknown): value is { message: unknown } =>
  * Parses complete log lines. A line without a timestamp, such as an error about a flag, gets that of the next line that has one, or else
  * the time of the file's last write. So `--since` never hides the reason for a crash loop.
  */
-export function parseLog(unit: string, text: string, modified_ms: number): JournalEntry[] {
+export function parseLog(unit: string, text: string, modifiedMs: number): JournalEntry[] {
   const entries: JournalEntry[] = [];
-  let time_ms = modified_ms;
+  let timeMs = modifiedMs;
   for (const line of text.split("\n").reverse()) {
     if (line === "") continue;
-    time_ms = Date.parse(TIMESTAMP.exec(line)?.[1] ?? "") || time_ms;
-    entries.push({ time_ms, unit, message: klogText(line, time_ms) });
+    timeMs = Date.parse(TIMESTAMP.exec(line)?.[1] ?? "") || timeMs;
+    entries.push({ timeMs, unit, message: klogText(line, timeMs) });
   }
   return entries.reverse();
 }
@@ -68,11 +68,11 @@ export class Journal {
   /** Returns the entries that were written since the last call, oldest first. */
   read(): JournalEntry[] {
     const entries = [...this.offsets].flatMap(([service, offset]) => {
-      const { data, start, modified_ms } = this.readLog(service.logFile, offset);
+      const { data, start, modifiedMs } = this.readLog(service.logFile, offset);
       const complete = data.subarray(0, data.lastIndexOf("\n") + 1);
       this.offsets.set(service, start + complete.length);
-      return parseLog(service.name, complete.toString("utf8"), modified_ms);
+      return parseLog(service.name, complete.toString("utf8"), modifiedMs);
     });
-    return entries.sort((a, b) => a.time_ms - b.time_ms);
+    return entries.sort((a, b) => a.timeMs - b.timeMs);
   }
 }

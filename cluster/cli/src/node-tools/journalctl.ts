@@ -18,25 +18,25 @@ const UNITS_MS: [RegExp, number][] = [
 ];
 
 /** Parses a time span such as "1h 30min". Returns NaN if it is invalid. */
-function parseSpan_ms(text: string): number {
+function parseSpanMs(text: string): number {
   const parts = [...text.matchAll(/(\d+) *([a-z]*) */gy)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== text) return Number.NaN;
-  const unit_ms = (unit: string) => UNITS_MS.find(([names]) => names.test(unit))?.[1] ?? Number.NaN;
-  return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * unit_ms(unit), 0);
+  const unitMs = (unit: string) => UNITS_MS.find(([names]) => names.test(unit))?.[1] ?? Number.NaN;
+  return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * unitMs(unit), 0);
 }
 
 /** Parses the timestamps of systemd.time(7), such as "10 min ago", "-1h", "today" and "2026-01-02 15:04". @throws Error */
-export function parseTimestamp(text: string, now_ms: number): number {
-  const midnight_ms = new Date(now_ms).setHours(0, 0, 0, 0);
-  const named: Record<string, number> = { now: now_ms, today: midnight_ms, yesterday: midnight_ms - DAY_MS };
+export function parseTimestamp(text: string, nowMs: number): number {
+  const midnightMs = new Date(nowMs).setHours(0, 0, 0, 0);
+  const named: Record<string, number> = { now: nowMs, today: midnightMs, yesterday: midnightMs - DAY_MS };
   const span = /^-(.+)$/.exec(text)?.[1] ?? /^(.+) ago$/.exec(text)?.[1];
   const [, hours, minutes, seconds = "0"] = /^(\d\d?):(\d\d)(?::(\d\d))?$/.exec(text) ?? [];
-  let time_ms = named[text] ?? Number.NaN;
-  if (span) time_ms = now_ms - parseSpan_ms(span);
-  else if (hours) time_ms = new Date(now_ms).setHours(Number(hours), Number(minutes), Number(seconds), 0);
-  else if (/^\d{4}-\d\d-\d\d/.test(text)) time_ms = Date.parse(text.includes(":") ? text : `${text} 00:00`);
-  if (Number.isNaN(time_ms)) throw new Error(`Failed to parse timestamp: ${text}`);
-  return time_ms;
+  let timeMs = named[text] ?? Number.NaN;
+  if (span) timeMs = nowMs - parseSpanMs(span);
+  else if (hours) timeMs = new Date(nowMs).setHours(Number(hours), Number(minutes), Number(seconds), 0);
+  else if (/^\d{4}-\d\d-\d\d/.test(text)) timeMs = Date.parse(text.includes(":") ? text : `${text} 00:00`);
+  if (Number.isNaN(timeMs)) throw new Error(`Failed to parse timestamp: ${text}`);
+  return timeMs;
 }
 
 interface Options {
@@ -60,12 +60,12 @@ function lineCount({ lines, follow, pagerEnd, since }: Options): number {
 }
 
 async function show(deps: NodeToolDeps, options: Options): Promise<void> {
-  const since_ms = options.since ? parseTimestamp(options.since, deps.now_ms()) : 0;
-  const until_ms = options.until ? parseTimestamp(options.until, deps.now_ms()) : Number.POSITIVE_INFINITY;
+  const sinceMs = options.since ? parseTimestamp(options.since, deps.nowMs()) : 0;
+  const untilMs = options.until ? parseTimestamp(options.until, deps.nowMs()) : Number.POSITIVE_INFINITY;
   const count = lineCount(options);
   const all = await deps.services(Action.LIST, "");
   const journal = new Journal(deps, options.unit.length === 0 ? all : options.unit.flatMap((name) => findUnit(all, name) ?? []));
-  const read = () => journal.read().filter(({ time_ms }) => time_ms >= since_ms && time_ms <= until_ms);
+  const read = () => journal.read().filter(({ timeMs }) => timeMs >= sinceMs && timeMs <= untilMs);
   const format = (entry: JournalEntry) => (options.output === "cat" ? `${entry.message}\n` : shortLine(entry, deps.hostname));
   const entries = read();
   const last = entries.slice(Math.max(0, entries.length - count));

@@ -9,16 +9,16 @@ import { runNodeTool } from "./program.ts";
 import type { LogChunk, NodeToolDeps } from "./units.ts";
 
 /** Of a longer log, only the end is read. */
-const LOG_BYTES_MAX = 64 * 1024 * 1024;
+const MAX_LOG_BYTES = 64 * 1024 * 1024;
 
 function readLog(file: string, offset: number): LogChunk {
   const fd = unlessErrorCode(["ENOENT"], () => openSync(file, "r"));
-  if (fd === undefined) return { data: Buffer.alloc(0), start: 0, modified_ms: 0 };
+  if (fd === undefined) return { data: Buffer.alloc(0), start: 0, modifiedMs: 0 };
   try {
     const { size, mtimeMs } = fstatSync(fd);
-    const start = Math.max(offset > size ? 0 : offset, size - LOG_BYTES_MAX);
+    const start = Math.max(offset > size ? 0 : offset, size - MAX_LOG_BYTES);
     const data = Buffer.alloc(size - start);
-    return { data: data.subarray(0, readSync(fd, data, 0, data.length, start)), start, modified_ms: mtimeMs };
+    return { data: data.subarray(0, readSync(fd, data, 0, data.length, start)), start, modifiedMs: mtimeMs };
   } finally {
     closeSync(fd);
   }
@@ -30,7 +30,7 @@ process.stdout.on("error", () => process.exit(1)); // happens with `journalctl |
 const agent = new Channel(`unix://${socket}`, { clock });
 const deps: NodeToolDeps = {
   hostname: node,
-  now_ms: () => clock.now(),
+  nowMs: () => clock.now(),
   print: (text) => void process.stdout.write(text),
   printErr: (text) => void process.stderr.write(text),
   services: async (action, name) => (await agent.call(NodeAgentService.services, { action, name })).services,

@@ -7,8 +7,8 @@ import { runNodeTool } from "./program.ts";
 import type { NodeToolDeps } from "./units.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 2, 12);
-const line = (age_s: number, msg: string) =>
-  `${JSON.stringify({ level: "info", time: new Date(NOW_MS - age_s * 1000).toISOString(), msg, pod: "web" })}\n`;
+const line = (ageSeconds: number, msg: string) =>
+  `${JSON.stringify({ level: "info", time: new Date(NOW_MS - ageSeconds * 1000).toISOString(), msg, pod: "web" })}\n`;
 const LOGS: Record<string, string> = {
   "kubelet.log": `${line(900, "old")}${line(10, "new")}Error: unknown field\n`,
   "runtime.log": line(60, "between"),
@@ -17,7 +17,7 @@ const KUBELET = NodeService.create({ name: "kubelet", state: State.RUNNING, pid:
 const RUNTIME = NodeService.create({ name: "container-runtime", state: State.RESTARTING, disabled: true, logFile: "runtime.log" });
 
 const reader = (text: (file: string) => string): NodeToolDeps["readLog"] => {
-  return (file, start) => ({ data: Buffer.from(text(file)).subarray(start), start, modified_ms: NOW_MS });
+  return (file, start) => ({ data: Buffer.from(text(file)).subarray(start), start, modifiedMs: NOW_MS });
 };
 
 async function run(tool: string, ...argv: string[]) {
@@ -27,7 +27,7 @@ async function run(tool: string, ...argv: string[]) {
   };
   const deps: NodeToolDeps = {
     hostname: "cp1",
-    now_ms: () => NOW_MS,
+    nowMs: () => NOW_MS,
     print,
     printErr: print,
     async services(action, name) {

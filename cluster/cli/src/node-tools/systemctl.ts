@@ -23,10 +23,10 @@ function age(ms: number): string {
   return minutes > 0 ? `${minutes}min ${seconds % 60}s` : `${seconds}s`;
 }
 
-function since(time_ms: number, now_ms: number): string {
-  const date = new Date(time_ms);
+function since(timeMs: number, nowMs: number): string {
+  const date = new Date(timeMs);
   const utc = date.toISOString().slice(0, 19).replace("T", " ");
-  return ` since ${date.toUTCString().slice(0, 3)} ${utc} UTC; ${age(now_ms - time_ms)} ago`;
+  return ` since ${date.toUTCString().slice(0, 3)} ${utc} UTC; ${age(nowMs - timeMs)} ago`;
 }
 
 function statusText(deps: NodeToolDeps, service: NodeService, lines: number): string {
@@ -36,7 +36,7 @@ function statusText(deps: NodeToolDeps, service: NodeService, lines: number): st
   return [
     `${active === "inactive" ? "○" : "●"} ${unitName(service.name)} - ${descriptionOf(service)}\n`,
     `     Loaded: loaded (${unitPath(service)}; ${enablement(service)}; preset: enabled)\n`,
-    `     Active: ${active} (${sub})${service.sinceMs > 0 ? since(service.sinceMs, deps.now_ms()) : ""}\n`,
+    `     Active: ${active} (${sub})${service.sinceMs > 0 ? since(service.sinceMs, deps.nowMs()) : ""}\n`,
     ...(service.pid > 0 ? [`   Main PID: ${service.pid} (${service.name})\n`] : []),
     ...(log.length > 0 ? ["\n", ...log] : []),
   ].join("");

@@ -5,13 +5,13 @@ export interface LogChunk {
   /** The offset of `data`. It isn't the requested one if the file was truncated, or is too long to be read completely. */
   start: number;
   /** When the file was last written. */
-  modified_ms: number;
+  modifiedMs: number;
 }
 
 /** What `systemctl` and `journalctl` need. */
 export interface NodeToolDeps {
   hostname: string;
-  now_ms: () => number;
+  nowMs: () => number;
   print: (text: string) => void;
   printErr: (text: string) => void;
   /** Applies an action to the named service, unless it is LIST, and returns all services of the node. */

@@ -29,11 +29,11 @@ const MESSAGES = {
 } as const;
 
 /** Longer evidence, such as field lists, is truncated without --verbose. */
-const EVIDENCE_MAX = 240;
+const MAX_EVIDENCE = 240;
 
 export interface PrintOptions {
   language: Language;
-  now_ms: number;
+  nowMs: number;
   /** Whether to show field managers and untruncated evidence. */
   verbose: boolean;
   /** Rewrites a command so that the user can copy it. */
@@ -61,10 +61,10 @@ export function explanationText(explanations: readonly Explanation[], options: P
   return lines.map((line) => `${line}\n`).join("");
 }
 
-function evidenceText({ kind, name, text, at_ms }: Evidence, { language, now_ms, verbose }: PrintOptions): string {
+function evidenceText({ kind, name, text, atMs }: Evidence, { language, nowMs, verbose }: PrintOptions): string {
   const messages = MESSAGES[language];
-  const age = at_ms === undefined || Number.isNaN(at_ms) ? "" : messages.ago(humanDuration(now_ms - at_ms));
-  const shown = verbose || text.length <= EVIDENCE_MAX ? text : `${text.slice(0, EVIDENCE_MAX)}…`;
+  const age = atMs === undefined || Number.isNaN(atMs) ? "" : messages.ago(humanDuration(nowMs - atMs));
+  const shown = verbose || text.length <= MAX_EVIDENCE ? text : `${text.slice(0, MAX_EVIDENCE)}…`;
   return `${messages[kind]} ${name}${age}: ${shown.replaceAll(/\s+/g, " ")}`;
 }
 

@@ -20,8 +20,8 @@ import { NEEDED } from "@flotilla/explain";
 import type { Census } from "@flotilla/rpc/control";
 
 /** A workload with more pods is explained by the examples in the census. */
-const WORKLOAD_PODS_MAX = 500;
-const NODES_MAX = 50;
+const MAX_WORKLOAD_PODS = 500;
+const MAX_NODES = 50;
 const SAMPLED: readonly ResourceType[] = [Pods, Nodes, Events];
 /** The rules find the most frequent warnings in the pods' conditions too. */
 const WARNINGS = "type=Warning,reason!=NodeNotReady,reason!=FailedScheduling";
@@ -79,7 +79,7 @@ export async function readSample(
 
   const pods = all(Pods);
   const suspects = [...(subject?.kind === Pods.kind ? [subject as Pod] : []), ...pods.filter((pod) => !isPodReady(pod))];
-  const podNodes = [...new Set(suspects.flatMap(({ spec }) => spec.nodeName ?? []))].slice(0, NODES_MAX);
+  const podNodes = [...new Set(suspects.flatMap(({ spec }) => spec.nodeName ?? []))].slice(0, MAX_NODES);
   await Promise.all([...new Set([...census.unhealthyNodes, ...podNodes])].map((name) => getNamed(Nodes, name)));
 
   const result = new Map([...kinds].map(([kind, objects]) => [kind, [...objects.values()]]));
@@ -120,5 +120,5 @@ function podsOf(object: KubeObject): ListOptions | undefined {
   const size = spec?.replicas ?? spec?.completions ?? status?.desiredNumberScheduled ?? 0;
   // The rules only look at the pods of a workload that lacks some.
   const isComplete = status?.readyReplicas === size && status.updatedReplicas === size;
-  return size <= WORKLOAD_PODS_MAX && !isComplete ? matching(spec?.selector?.matchLabels) : undefined;
+  return size <= MAX_WORKLOAD_PODS && !isComplete ? matching(spec?.selector?.matchLabels) : undefined;
 }

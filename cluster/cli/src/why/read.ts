@@ -19,7 +19,7 @@ interface Sources {
 }
 
 /** With more hollow nodes than this, only a sample of the cluster is read. */
-const HOLLOW_NODES_MAX = 20;
+const MAX_HOLLOW_NODES = 20;
 
 /**
  * Returns the census if the cluster is too large to be read completely. Its unhealthy nodes then include an example from each zone of
@@ -27,10 +27,10 @@ const HOLLOW_NODES_MAX = 20;
  */
 export function censusIfLarge({ nodes, census }: Pick<StatusReply, "nodes" | "census">): Census | undefined {
   const hollow = nodes.filter(({ pool }) => pool);
-  if (!census || hollow.length <= HOLLOW_NODES_MAX) return undefined;
+  if (!census || hollow.length <= MAX_HOLLOW_NODES) return undefined;
   const stopped = hollow.filter(({ state }) => state !== "running");
   const examples = [...Map.groupBy(stopped, ({ pool, zone, state }) => `${pool}/${zone}/${state}`).values()].map(([node]) => node!.name);
-  return { ...census, unhealthyNodes: [...new Set([...census.unhealthyNodes, ...examples.slice(0, HOLLOW_NODES_MAX)])] };
+  return { ...census, unhealthyNodes: [...new Set([...census.unhealthyNodes, ...examples.slice(0, MAX_HOLLOW_NODES)])] };
 }
 
 /**

@@ -9,7 +9,7 @@ export interface Effect {
 /** A fault bound to its target. `FaultLeases` manages its lifecycle. */
 export interface InjectedFault {
   /** Unix time at which the fault took effect, if that isn't immediate. */
-  readonly since_ms?: number | undefined;
+  readonly sinceMs?: number | undefined;
   /**
    * Resources that only one fault can hold at a time, such as "the disk of etcd@cp1". A second fault would overwrite the first or be healed
    * along with it, so it is rejected.

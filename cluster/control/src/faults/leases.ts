@@ -6,13 +6,13 @@ import { OrphanedFault } from "./orphaned-fault.ts";
 
 /** Interval at which faults are reapplied and leases are checked. */
 const PERIOD_MS = 200;
-const LEASE_MAX_MS = 3_600_000;
+const MAX_LEASE_MS = 3_600_000;
 /** How long `list` caches effects. The dashboard lists faults several times a second, and counting dropped packets spawns a process. */
 const EFFECT_CACHE_MS = 2000;
 /** Number of healed fault IDs to remember. Owners try to renew them within seconds. */
-const HEALED_MAX = 1000;
+const MAX_HEALED = 1000;
 /** Backoff between heal attempts. A target may be unavailable for a long time. */
-const RETRY = { initial_ms: PERIOD_MS, max_ms: 10_000 };
+const RETRY = { initialMs: PERIOD_MS, maxMs: 10_000 };
 /** The expiry time of a fault that is being healed. */
 const HEALING = Number.NEGATIVE_INFINITY;
 
@@ -35,20 +35,20 @@ export interface SavedFault {
 
 interface Entry extends SavedFault {
   owner: string;
-  since_ms: number;
+  sinceMs: number;
   /** On the monotonic clock. */
-  expires_ms: number;
+  expiresMs: number;
   /** Number of the owner's requests in flight. The lease can't expire meanwhile, since the owner only renews after the response. */
   requestsInFlight: number;
   /** The effect that `list` has cached. */
-  cached: { effect: Effect; at_ms: number } | undefined;
+  cached: { effect: Effect; atMs: number } | undefined;
   injected: InjectedFault;
   /** The `apply` call in flight. Calls are serialized, and healing waits for them. */
   applying: Promise<void> | undefined;
   /** Set while the fault is being healed. */
   healing: Promise<ActiveFault> | undefined;
   /** The last heal error, and the monotonic time of the next retry. */
-  failure: { why: string; retryAt_ms: number } | undefined;
+  failure: { why: string; retryAtMs: number } | undefined;
 }
 
 /**
@@ -74,8 +74,8 @@ export class FaultLeases {
         id,
         fault,
         owner: "an earlier flotillad",
-        since_ms: deps.clock.now(),
-        expires_ms: Number.POSITIVE_INFINITY,
+        sinceMs: deps.clock.now(),
+        expiresMs: Number.POSITIVE_INFINITY,
         requestsInFlight: 0,
         cached: undefined,
         injected: new OrphanedFault(() => deps.prepare(id, fault)),
@@ -86,20 +86,20 @@ export class FaultLeases {
     }
   }
 
-  async inject(requested: Fault, owner: string, lease_ms: number): Promise<ActiveFault> {
+  async inject(requested: Fault, owner: string, leaseMs: number): Promise<ActiveFault> {
     const { clock, random, log } = this.deps;
     const id = randomName(random);
     const fault = await this.deps.pinTarget(requested);
     const injected = await this.deps.prepare(id, fault);
     this.rejectConflicts(injected);
-    const since_ms = clock.now();
-    const expires_ms = this.expiry(lease_ms);
+    const sinceMs = clock.now();
+    const expiresMs = this.expiry(leaseMs);
     const entry: Entry = {
       id,
       fault,
       owner,
-      since_ms,
-      expires_ms,
+      sinceMs,
+      expiresMs,
       requestsInFlight: 0,
       cached: undefined,
       injected,
@@ -119,9 +119,9 @@ export class FaultLeases {
       throw error;
     }
     entry.applying = undefined;
-    entry.since_ms = injected.since_ms ?? since_ms;
+    entry.sinceMs = injected.sinceMs ?? sinceMs;
     log.warn("injected a fault", { id, owner, fault });
-    return this.respond(entry, lease_ms);
+    return this.respond(entry, leaseMs);
   }
 
   private rejectConflicts({ exclusive = [] }: InjectedFault): void {
@@ -132,16 +132,16 @@ export class FaultLeases {
   }
 
   /** Renews leases. @throws HealedFaultError if a fault was healed on request, NoSuchFaultError if it is unknown or expired */
-  async renew(ids: readonly string[], lease_ms: number): Promise<ActiveFault[]> {
+  async renew(ids: readonly string[], leaseMs: number): Promise<ActiveFault[]> {
     const entries = ids.map((id) => this.find(id));
-    return Promise.all(entries.map((entry) => this.respond(entry, lease_ms)));
+    return Promise.all(entries.map((entry) => this.respond(entry, leaseMs)));
   }
 
   /** Heals these faults. @throws NoSuchFaultError if one of them is no longer active */
   heal(ids: readonly string[]): Promise<ActiveFault[]> {
     const entries = ids.map((id) => this.find(id));
     for (const { id } of entries) this.healed.add(id);
-    for (const id of [...this.healed].slice(0, -HEALED_MAX)) this.healed.delete(id);
+    for (const id of [...this.healed].slice(0, -MAX_HEALED)) this.healed.delete(id);
     return Promise.all(entries.map((entry) => this.startHealing(entry)));
   }
 
@@ -166,14 +166,13 @@ export class FaultLeases {
 
   /** Returns all faults. Their effects may be two seconds old. */
   list(): Promise<ActiveFault[]> {
-    const describe = async (entry: Entry) => this.describe(entry, await this.recentEffect(entry), entry.expires_ms);
+    const describe = async (entry: Entry) => this.describe(entry, await this.recentEffect(entry), entry.expiresMs);
     return Promise.all([...this.entries.values()].map(describe));
   }
 
   private async recentEffect(entry: Entry): Promise<Effect> {
-    const now_ms = this.deps.clock.monotonic();
-    if (!entry.cached || now_ms - entry.cached.at_ms > EFFECT_CACHE_MS)
-      entry.cached = { effect: await entry.injected.effect(), at_ms: now_ms };
+    const nowMs = this.deps.clock.monotonic();
+    if (!entry.cached || nowMs - entry.cached.atMs > EFFECT_CACHE_MS) entry.cached = { effect: await entry.injected.effect(), atMs: nowMs };
     return entry.cached.effect;
   }
 
@@ -185,19 +184,19 @@ export class FaultLeases {
   }
 
   /** Builds the response to the owner, and only then starts the lease: reading the effect can take seconds on a loaded host. */
-  private async respond(entry: Entry, lease_ms: number): Promise<ActiveFault> {
+  private async respond(entry: Entry, leaseMs: number): Promise<ActiveFault> {
     entry.requestsInFlight += 1;
     try {
       const effect = await entry.injected.effect();
-      return this.describe(entry, effect, this.expiry(lease_ms));
+      return this.describe(entry, effect, this.expiry(leaseMs));
     } finally {
       entry.requestsInFlight -= 1;
-      if (entry.expires_ms !== HEALING) entry.expires_ms = this.expiry(lease_ms);
+      if (entry.expiresMs !== HEALING) entry.expiresMs = this.expiry(leaseMs);
     }
   }
 
-  private expiry(lease_ms: number): number {
-    return this.deps.clock.monotonic() + Math.min(lease_ms, LEASE_MAX_MS);
+  private expiry(leaseMs: number): number {
+    return this.deps.clock.monotonic() + Math.min(leaseMs, MAX_LEASE_MS);
   }
 
   private find(id: string): Entry {
@@ -212,9 +211,9 @@ export class FaultLeases {
     for (const entry of this.entries.values()) {
       const { id, owner } = entry;
       if (entry.healing || entry.applying) continue;
-      if (clock.monotonic() >= entry.expires_ms && entry.requestsInFlight === 0) {
-        if (entry.failure && clock.monotonic() < entry.failure.retryAt_ms) continue;
-        if (entry.expires_ms !== HEALING) log.warn("fault lease expired", { id, owner });
+      if (clock.monotonic() >= entry.expiresMs && entry.requestsInFlight === 0) {
+        if (entry.failure && clock.monotonic() < entry.failure.retryAtMs) continue;
+        if (entry.expiresMs !== HEALING) log.warn("fault lease expired", { id, owner });
         this.startHealing(entry).catch(() => {}); // already logged, and will be retried
         continue;
       }
@@ -229,10 +228,10 @@ export class FaultLeases {
 
   /** Heals a fault. If that fails, the lease counts as expired, so `reconcile` retries. */
   private startHealing(entry: Entry): Promise<ActiveFault> {
-    entry.expires_ms = HEALING;
+    entry.expiresMs = HEALING;
     entry.healing ??= this.healNow(entry)
       .catch((error) => {
-        entry.failure = { why: (error as Error).message, retryAt_ms: this.deps.clock.monotonic() + this.backoff.next(entry.id) };
+        entry.failure = { why: (error as Error).message, retryAtMs: this.deps.clock.monotonic() + this.backoff.next(entry.id) };
         this.deps.log.error("could not heal a fault, will retry", { id: entry.id, error });
         throw error;
       })
@@ -258,16 +257,16 @@ export class FaultLeases {
       this.timer = undefined;
     }
     this.deps.log.info("healed a fault", { id: entry.id, effect: effect.text });
-    return this.describe(entry, effect, entry.expires_ms);
+    return this.describe(entry, effect, entry.expiresMs);
   }
 
   private save(): void {
     this.deps.save([...this.entries.values()].map(({ id, fault }) => ({ id, fault })));
   }
 
-  private describe({ id, fault, owner, since_ms }: Entry, { hits, text }: Effect, expires_ms: number): ActiveFault {
+  private describe({ id, fault, owner, sinceMs }: Entry, { hits, text }: Effect, expiresMs: number): ActiveFault {
     const { clock } = this.deps;
-    const remaining_ms = Math.max(0, expires_ms - clock.monotonic());
-    return { id, fault, owner, sinceMs: since_ms, expiresMs: clock.now() + remaining_ms, hits, effect: text };
+    const remainingMs = Math.max(0, expiresMs - clock.monotonic());
+    return { id, fault, owner, sinceMs, expiresMs: clock.now() + remainingMs, hits, effect: text };
   }
 }

@@ -20,7 +20,7 @@ export interface AgentNode {
   /** The state of the node's container. A node that isn't one counts as responsive. */
   readonly container: Presence;
   /** @throws UsageError if the agent refuses or can't be reached */
-  call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms?: number): Promise<R>;
+  call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeoutMs?: number): Promise<R>;
 }
 
 /** Where parts of faults run: in a node's agent, or on the gateway. The methods are the agent's RPCs for faults. */
@@ -57,10 +57,10 @@ export async function callAgent<Q, R>(
   channel: Pick<Channel, "call">,
   method: UnaryMethod<Q, R>,
   request: Q,
-  { timeout_ms = CALL_TIMEOUT_MS, unreachable }: { timeout_ms?: number | undefined; unreachable: string },
+  { timeoutMs = CALL_TIMEOUT_MS, unreachable }: { timeoutMs?: number | undefined; unreachable: string },
 ): Promise<R> {
   try {
-    return await channel.call(method, request, { timeout_ms });
+    return await channel.call(method, request, { timeoutMs });
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
     if (error.code === Code.FAILED_PRECONDITION) throw new UsageError(error.message, { cause: error });

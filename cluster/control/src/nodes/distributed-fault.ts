@@ -15,7 +15,7 @@ export interface DistributedFaultOptions {
   /** Returns the current parts. It is called before each round, because nodes come and go. */
   parts: () => FaultPart[] | Promise<FaultPart[]>;
   /** The minimum time between two rounds. */
-  interval_ms: number;
+  intervalMs: number;
   /** By default the texts are listed. */
   combine?: (effects: readonly (Effect & { name: string })[]) => Effect;
 }
@@ -40,12 +40,12 @@ const listEffects = (effects: readonly Effect[]): Effect => ({
 /** A fault whose parts run on nodes and on the gateway. */
 export class DistributedFault implements InjectedFault {
   exclusive: readonly string[] = [];
-  since_ms: number | undefined;
+  sinceMs: number | undefined;
   private readonly options: DistributedFaultOptions;
   private readonly clock: Clock;
   /** Every part that may be in effect, with its last known effect. */
   private readonly applied = new Map<string, FaultPart & { effect?: Effect }>();
-  private applied_ms = Number.NEGATIVE_INFINITY;
+  private appliedMs = Number.NEGATIVE_INFINITY;
 
   /** @throws UsageError if a host refuses its part */
   static async prepare(options: DistributedFaultOptions, clock: Clock): Promise<DistributedFault> {
@@ -61,12 +61,12 @@ export class DistributedFault implements InjectedFault {
   }
 
   async apply(): Promise<void> {
-    if (this.clock.monotonic() - this.applied_ms < this.options.interval_ms) return;
-    this.applied_ms = this.clock.monotonic();
+    if (this.clock.monotonic() - this.appliedMs < this.options.intervalMs) return;
+    this.appliedMs = this.clock.monotonic();
     const parts = await this.options.parts();
     for (const part of parts) this.applied.set(part.name, { ...this.applied.get(part.name), ...part });
     const replies = await allOrFirstError(parts.map(({ host, fault }) => host.apply(fault)));
-    this.since_ms ??= Math.max(0, ...replies.map(({ sinceMs }) => sinceMs)) || undefined;
+    this.sinceMs ??= Math.max(0, ...replies.map(({ sinceMs }) => sinceMs)) || undefined;
   }
 
   async effect(): Promise<Effect> {
@@ -87,7 +87,7 @@ export class DistributedFault implements InjectedFault {
     const parts = this.applied.size > 0 ? [...this.applied.values()] : await this.options.parts();
     await allOrFirstError(parts.map(({ host, fault }) => host.heal(fault))).catch((error) => {
       // By now an agent that can't be reached has healed its part itself, unless its host is gone.
-      if (this.applied.size === 0 || this.clock.monotonic() - this.applied_ms < 2 * NODE_FAULT_LEASE_MS) throw error;
+      if (this.applied.size === 0 || this.clock.monotonic() - this.appliedMs < 2 * NODE_FAULT_LEASE_MS) throw error;
     });
   }
 }

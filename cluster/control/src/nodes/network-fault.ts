@@ -30,7 +30,7 @@ export async function networkFault(cluster: AgentCluster, clock: Clock, id: stri
     });
   };
   const combine = isLossOnly(fault) ? (effects: readonly Effect[]) => lossEffect(totalHits(effects)) : listByHost;
-  return DistributedFault.prepare({ parts, interval_ms: INTERVAL_MS, combine }, clock);
+  return DistributedFault.prepare({ parts, intervalMs: INTERVAL_MS, combine }, clock);
 }
 
 function listByHost(effects: readonly (Effect & { name: string })[]): Effect {

@@ -68,6 +68,6 @@ function onNodes({ cluster, clock, id }: Preparation, targets: Map<string, strin
   // Experiments suspend the backoff on all nodes, so that one must not fail for a container that doesn't run.
   const parts = () => all.filter(({ node }) => kind?.$case !== "restart" || node.container === "responsive");
   // A process must be killed again as soon as it is back. The agent rate-limits the other faults itself.
-  const interval_ms = kind?.$case === "process" || kind?.$case === "container" ? 0 : 1000;
-  return DistributedFault.prepare({ parts, interval_ms }, clock);
+  const intervalMs = kind?.$case === "process" || kind?.$case === "container" ? 0 : 1000;
+  return DistributedFault.prepare({ parts, intervalMs }, clock);
 }

@@ -13,7 +13,7 @@ export class ServiceTargets {
   private readonly client: () => ApiClient;
   private readonly clock: Clock;
   private cached: readonly string[] = [];
-  private resolved_ms = Number.NEGATIVE_INFINITY;
+  private resolvedMs = Number.NEGATIVE_INFINITY;
   private calls = 0;
 
   constructor(service: ServicePort, client: () => ApiClient, clock: Clock) {
@@ -24,9 +24,9 @@ export class ServiceTargets {
 
   /** Each call returns the next address, as round-robin DNS does. Uses the last known addresses if the API is unavailable. */
   async next(): Promise<string | undefined> {
-    if (this.clock.monotonic() - this.resolved_ms >= CACHE_TTL_MS) {
+    if (this.clock.monotonic() - this.resolvedMs >= CACHE_TTL_MS) {
       this.cached = await this.resolve().catch(() => this.cached);
-      this.resolved_ms = this.clock.monotonic();
+      this.resolvedMs = this.clock.monotonic();
     }
 
     return this.cached[this.calls++ % this.cached.length];

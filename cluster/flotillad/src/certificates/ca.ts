@@ -47,6 +47,6 @@ export interface EtcdCredentials {
 
 /** Issues a certificate with which flotillad can call etcd members on both their client and peer ports. */
 export function etcdCredentials(cas: ClusterCas, clock: Clock, random: Random): EtcdCredentials {
-  const pair = issue(cas.etcdCa, { subject: { commonName: "flotillad" }, usages: ["client"] }, { now_ms: clock.now(), random });
+  const pair = issue(cas.etcdCa, { subject: { commonName: "flotillad" }, usages: ["client"] }, { nowMs: clock.now(), random });
   return { ca: cas.etcdCa.cert, cert: pair.cert, key: pair.key };
 }

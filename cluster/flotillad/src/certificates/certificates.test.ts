@@ -9,7 +9,7 @@ import { createClusterCas } from "@flotilla/pki";
 import { loadCas } from "./ca.ts";
 import { writeNodeCredentials } from "./node-files.ts";
 
-const env = { now_ms: Date.UTC(2026, 0, 1), random: seededRandom(1) };
+const env = { nowMs: Date.UTC(2026, 0, 1), random: seededRandom(1) };
 
 test("a cluster created before API aggregation gets the missing certificates and keeps the existing ones", (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-pki-"));

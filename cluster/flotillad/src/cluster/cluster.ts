@@ -204,7 +204,7 @@ export class Cluster {
       await Promise.all([this.provisioner.prepareAll(), this.spec.nodeStorage?.kind === "disk" && hosts]);
       await this.reserveApiPort();
       for (const { name } of nodesOf(this.spec)) for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
-      adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), { now_ms: clock.now(), random });
+      adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), { nowMs: clock.now(), random });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
     await Promise.allSettled([preparing, hosts]); // don't return an error while networks are still being created
@@ -269,7 +269,7 @@ export class Cluster {
 
     const target = joinHostPort(nodeAddress(this.spec, node), PROXY_HEALTH_PORT);
     const check = () => withTimeout(clock, 1000, (signal) => getInside(this.layout.forwardSocket, target, "/livez", signal));
-    await retry(clock, { timeout_ms: PROXY_WAIT_MS, interval_ms: 250 }, check).catch((error) =>
+    await retry(clock, { timeoutMs: PROXY_WAIT_MS, intervalMs: 250 }, check).catch((error) =>
       this.deps.log.debug("kube-proxy is not live", { node: name, error }),
     );
   }

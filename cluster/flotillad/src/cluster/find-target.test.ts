@@ -14,13 +14,13 @@ const member = (node: string): ComponentStatus => ({
   restarts: 0,
 });
 
-/** Resolves a target in a cluster whose etcd has no leader until `elected_ms`. Returns the result and the time. */
-async function search(text: string, elected_ms: number): Promise<[string, number]> {
+/** Resolves a target in a cluster whose etcd has no leader until `electedMs`. Returns the result and the time. */
+async function search(text: string, electedMs: number): Promise<[string, number]> {
   const clock = new FakeClock();
   const cluster: TargetSource = {
     all: () => NODES.map((name) => ({ name })),
     components: async () => NODES.map(member),
-    leader: async (component) => (component === "etcd" && clock.monotonic() >= elected_ms ? "cp2_7" : undefined),
+    leader: async (component) => (component === "etcd" && clock.monotonic() >= electedMs ? "cp2_7" : undefined),
   };
   const found = findTarget(cluster, clock, text).then((target): [string, number] => [
     target.kind === "components" ? target.components[0]!.name : target.kind === "node" ? target.name : target.why,

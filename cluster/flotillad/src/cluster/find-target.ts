@@ -24,13 +24,13 @@ export async function findTarget(cluster: TargetSource, clock: Clock, text: stri
   const node = names.find((name) => text === name || text.endsWith(`@${name}`));
   if (text === node) return { kind: "node", name: text };
   const elected = parseLeaderAlias(text);
-  const deadline_ms = clock.monotonic() + LEADER_WAIT_MS;
+  const deadlineMs = clock.monotonic() + LEADER_WAIT_MS;
   for (;;) {
     const components = await cluster.components(({ name }) => node === undefined || name === node);
     // Query the leader last, to minimize the window in which it can change before the caller acts on it.
     const leaders = elected ? { [elected]: (await cluster.leader(elected))?.split("_")[0] } : {};
     const target = resolveTarget(text, names, components, leaders);
-    if (!elected || target.kind !== "unknown" || clock.monotonic() >= deadline_ms) return target;
+    if (!elected || target.kind !== "unknown" || clock.monotonic() >= deadlineMs) return target;
     await sleep(clock, LEADER_POLL_INTERVAL_MS);
   }
 }

@@ -57,7 +57,7 @@ export class EtcdLeaderFinder {
     const confirmed = Promise.withResolvers<MemberStatus>();
     const all = this.members.map(async ({ node, channel }) => {
       // Members that fail are ignored. That is expected while faults are injected.
-      const reply = await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
+      const reply = await channel.call(MaintenanceService.status, {}, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
       if (!reply?.header) return;
       statuses.push({ node: node.name, term: reply.raftTerm, id: reply.header.memberId, leader: reply.leader });
       const leader = quorumLeader(statuses, this.members.length);

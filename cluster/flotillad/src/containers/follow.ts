@@ -25,7 +25,7 @@ interface Followed {
   /** Whether `file` is from the container's current run. */
   isCurrent: boolean;
   /** When the container was first seen to be removed, on the monotonic clock. */
-  removed_ms?: number;
+  removedMs?: number;
 }
 
 /** Keeps the cluster's nodes in step with the Compose project's containers, until the result is closed. */
@@ -80,8 +80,8 @@ class Follower {
     for (const [name, followed] of this.followed) {
       const node = cluster.node(name);
       const isGone = node?.container === "absent" && node.context.node.role === "worker" && followed.file?.isDeleted;
-      followed.removed_ms = isGone && hasControlPlane ? (followed.removed_ms ?? clock.monotonic()) : undefined;
-      if (followed.removed_ms === undefined || clock.monotonic() - followed.removed_ms < REMOVAL_DELAY_MS) continue;
+      followed.removedMs = isGone && hasControlPlane ? (followed.removedMs ?? clock.monotonic()) : undefined;
+      if (followed.removedMs === undefined || clock.monotonic() - followed.removedMs < REMOVAL_DELAY_MS) continue;
       log.info("removing the node of a removed container", { node: name });
       await removeNode(cluster.apiClient(), name);
       if (!(await this.daemon.removeIfAbsent(name))) continue; // it is back after all, and its kubelet registers the Node again

@@ -8,17 +8,17 @@ import type { Cluster } from "../cluster/index.ts";
 const POLL_INTERVAL_MS = { waiting: 1000, steady: 10_000 };
 const TIMEOUT_MS = 5000;
 
-/** Whether a Node is Ready, according to a kubelet that has reported since `since_ms`. The API has times in whole seconds. */
-export function isReadySince({ status }: Node, since_ms: number): boolean {
+/** Whether a Node is Ready, according to a kubelet that has reported since `sinceMs`. The API has times in whole seconds. */
+export function isReadySince({ status }: Node, sinceMs: number): boolean {
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
-  return ready?.status === "True" && Date.parse(ready.lastHeartbeatTime ?? "") >= Math.floor(since_ms / 1000) * 1000;
+  return ready?.status === "True" && Date.parse(ready.lastHeartbeatTime ?? "") >= Math.floor(sinceMs / 1000) * 1000;
 }
 
 /** Keeps a file `<name>.ready` next to the socket of each agent whose Node is Ready. The containers' health checks test for it. */
 export class Readiness {
   private readonly clock: Clock;
   private ready = new Set<string>();
-  private polled_ms = Number.NEGATIVE_INFINITY;
+  private polledMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -33,17 +33,17 @@ export class Readiness {
       this.ready = new Set(names);
     };
     keep(running.map(({ name }) => name).filter((name) => this.ready.has(name)));
-    const interval_ms = this.ready.size < running.length ? POLL_INTERVAL_MS.waiting : POLL_INTERVAL_MS.steady;
-    if (clock.monotonic() - this.polled_ms < interval_ms) return;
-    this.polled_ms = clock.monotonic();
+    const intervalMs = this.ready.size < running.length ? POLL_INTERVAL_MS.waiting : POLL_INTERVAL_MS.steady;
+    if (clock.monotonic() - this.polledMs < intervalMs) return;
+    this.polledMs = clock.monotonic();
     // While the API is down, nothing is known to have changed.
     const list = withTimeout(clock, TIMEOUT_MS, (signal) => cluster.apiClient().list(Nodes, { resourceVersion: "0", signal }));
     const [result] = await Promise.allSettled([list]);
     if (result.status === "rejected") return;
     const ready = running.filter((node) => {
       const object = result.value.items.find(({ metadata }) => metadata.name === node.name);
-      const started_ms = node.knownComponents().find(({ component }) => component === "kubelet")?.startedMs ?? 0;
-      return object && isReadySince(object, started_ms);
+      const startedMs = node.knownComponents().find(({ component }) => component === "kubelet")?.startedMs ?? 0;
+      return object && isReadySince(object, startedMs);
     });
     keep(ready.map(({ name }) => name));
     for (const { name } of ready) writeFileSync(fileOf(name), "");

@@ -24,8 +24,8 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
       return reply.nodes.some(({ pool }) => pool) ? { ...reply, census: dashboard.census() } : reply;
     },
     leader: (component) => daemon.cluster().leader(component),
-    up: (config, timeout_ms, steps) => daemon.up(config, timeout_ms, steps),
-    start: (node, timeout_ms, steps) => daemon.start(node, timeout_ms, steps),
+    up: (config, timeoutMs, steps) => daemon.up(config, timeoutMs, steps),
+    start: (node, timeoutMs, steps) => daemon.start(node, timeoutMs, steps),
     stop: (node, steps) => daemon.stop(node, steps),
     async *logs({ target, tailLines, follow, previous }, signal) {
       yield* readLog(await logFile(daemon, target, previous), tailLines, follow, clock, signal);

@@ -32,8 +32,8 @@ export class ContainerdImages {
   async remove(name: string): Promise<boolean> {
     const image = ImageSpec.create({ image: name });
     const removed = await this.each(async (channel) => {
-      const found = await channel.call(ImageServiceService.imageStatus, { image, verbose: false }, { timeout_ms: CALL_TIMEOUT_MS });
-      if (found.image) await channel.call(ImageServiceService.removeImage, { image }, { timeout_ms: CALL_TIMEOUT_MS });
+      const found = await channel.call(ImageServiceService.imageStatus, { image, verbose: false }, { timeoutMs: CALL_TIMEOUT_MS });
+      if (found.image) await channel.call(ImageServiceService.removeImage, { image }, { timeoutMs: CALL_TIMEOUT_MS });
       return found.image !== undefined;
     });
     return removed.includes(true);
@@ -42,7 +42,7 @@ export class ContainerdImages {
   async pull(name: string): Promise<Image> {
     const image = ImageSpec.create({ image: name });
     await this.each((channel) =>
-      channel.call(ImageServiceService.pullImage, { image, auth: undefined, sandboxConfig: undefined }, { timeout_ms: PULL_TIMEOUT_MS }),
+      channel.call(ImageServiceService.pullImage, { image, auth: undefined, sandboxConfig: undefined }, { timeoutMs: PULL_TIMEOUT_MS }),
     );
     return this.named([name]).then(([found]) => found!);
   }
@@ -64,12 +64,12 @@ export class ContainerdImages {
       const { containers } = await channel.call(
         RuntimeServiceService.listContainers,
         { filter: undefined },
-        { timeout_ms: CALL_TIMEOUT_MS },
+        { timeoutMs: CALL_TIMEOUT_MS },
       );
       const used = new Set(containers.flatMap(({ image, imageRef }) => [image?.image, imageRef]));
       const unused = (await imagesOf(channel)).filter(({ id }) => !used.has(id));
       for (const { id } of unused) {
-        await channel.call(ImageServiceService.removeImage, { image: ImageSpec.create({ image: id }) }, { timeout_ms: CALL_TIMEOUT_MS });
+        await channel.call(ImageServiceService.removeImage, { image: ImageSpec.create({ image: id }) }, { timeoutMs: CALL_TIMEOUT_MS });
       }
       return unused;
     });
@@ -97,7 +97,7 @@ export class ContainerdImages {
 }
 
 async function imagesOf(channel: Channel): Promise<CriImage[]> {
-  const { images } = await channel.call(ImageServiceService.listImages, { filter: undefined }, { timeout_ms: CALL_TIMEOUT_MS });
+  const { images } = await channel.call(ImageServiceService.listImages, { filter: undefined }, { timeoutMs: CALL_TIMEOUT_MS });
   return images.filter(({ repoTags }) => !repoTags.some((tag) => tag.startsWith(PAUSE.repository)));
 }
 

@@ -7,5 +7,5 @@ import type { Cluster } from "../cluster/index.ts";
 /** Returns etcd's client endpoints and credentials. */
 export function etcdAccess({ spec, layout }: Cluster, { clock, random }: { clock: Clock; random: Random }): EtcdAccessReply {
   const members = controlPlanesOf(spec).map(({ name, address }) => ({ node: name, address: `${address}:2379` }));
-  return { members, ...etcdCredentials(loadCas(layout, { now_ms: clock.now(), random }), clock, random) };
+  return { members, ...etcdCredentials(loadCas(layout, { nowMs: clock.now(), random }), clock, random) };
 }

@@ -28,8 +28,8 @@ export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
     pullImage: streamHandler(async ({ name }, send) => {
       const steps = new Steps(clock, send);
       const image = await steps.step("pull", `Pulling ${name}`, (report) =>
-        images().pull(name, ({ done_bytes, total_bytes }) => {
-          if (total_bytes > 0) report(`Pulling ${name}: ${megabytes(done_bytes)} of ${megabytes(total_bytes)} MB`);
+        images().pull(name, ({ doneBytes, totalBytes }) => {
+          if (totalBytes > 0) report(`Pulling ${name}: ${megabytes(doneBytes)} of ${megabytes(totalBytes)} MB`);
         }),
       );
       steps.info(image.digest);

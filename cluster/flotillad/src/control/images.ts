@@ -88,8 +88,8 @@ export class Images {
 
   async prune(): Promise<PruneImagesReply> {
     if (this.containerd) return this.containerd.prune();
-    const { names, freed_bytes } = await prune(this.store);
-    return { names, freedBytes: freed_bytes };
+    const { names, freedBytes } = await prune(this.store);
+    return { names, freedBytes };
   }
 }
 
@@ -107,8 +107,8 @@ const fromStore = ({ config, repoDigest, ...image }: StoredImage): Image => ({
   digest: repoDigest,
 });
 
-function toMessage(image: ProcessImage & { id: string; size_bytes: number }): Image {
+function toMessage(image: ProcessImage & { id: string; sizeBytes: number }): Image {
   const env = Object.fromEntries(image.env.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]));
-  const { name, rootfs, entrypoint, cmd, workdir, id, size_bytes } = image;
-  return { name, rootfs, entrypoint, cmd, env, workdir, id, digest: "", sizeBytes: size_bytes };
+  const { name, rootfs, entrypoint, cmd, workdir, id, sizeBytes } = image;
+  return { name, rootfs, entrypoint, cmd, env, workdir, id, digest: "", sizeBytes };
 }

@@ -19,10 +19,10 @@ export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService
     listSnapshots: unaryHandler(() => {
       const { snapshots, damaged } = daemon.snapshots.store.list();
       return {
-        snapshots: snapshots.map(({ name, created_ms, size_bytes, spec }) => ({
+        snapshots: snapshots.map(({ name, createdMs, sizeBytes, spec }) => ({
           name,
-          createdMs: created_ms,
-          sizeBytes: size_bytes,
+          createdMs,
+          sizeBytes,
           nodes: spec.nodes.length,
         })),
         damaged: damaged.map(({ snapshot, message }) => ({ name: snapshot, message })),

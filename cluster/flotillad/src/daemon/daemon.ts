@@ -34,7 +34,7 @@ import {
   checkResources,
   chooseNodeStorage,
   ENGINE_POOLS,
-  freeSpace_bytes,
+  freeSpaceBytes,
   limitDisksToHost,
   manifestWriter,
   nodeShell,
@@ -71,7 +71,7 @@ export interface DaemonDeps extends Omit<ClusterDeps, "docker">, PreflightDeps {
 const TIMEOUT_MS = 120_000;
 /** Grace period in which the chaos controller heals its faults. */
 const STOP_GRACE_MS = 3000;
-const RESUME_RETRY = { initial_ms: 200, max_ms: 5000 };
+const RESUME_RETRY = { initialMs: 200, maxMs: 5000 };
 const DISK_CHECK_INTERVAL_MS = 10_000;
 const DISK_LIMIT_INTERVAL_MS = 1000;
 
@@ -149,7 +149,7 @@ export class Daemon {
     while (!this.released.signal.aborted) {
       try {
         const nodes = this.running()?.all() ?? [];
-        if (nodes.some(({ hasFailedDisk }) => hasFailedDisk) && freeSpace_bytes(this.layout.state) >= DISK_FULL_BYTES) await this.resume();
+        if (nodes.some(({ hasFailedDisk }) => hasFailedDisk) && freeSpaceBytes(this.layout.state) >= DISK_FULL_BYTES) await this.resume();
       } catch (error) {
         log.warn("could not check the nodes' disks", { error });
       }
@@ -169,13 +169,13 @@ export class Daemon {
   }
 
   /** @param source what a new cluster is cloned from */
-  async up(config: ClusterConfig, timeout_ms: number, steps: Steps, source?: CloneSource): Promise<void> {
+  async up(config: ClusterConfig, timeoutMs: number, steps: Steps, source?: CloneSource): Promise<void> {
     const { signal } = this.starting;
     return this.mutex.runExclusive(async () => {
-      const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
+      const waitTimeoutMs = timeoutMs || TIMEOUT_MS;
       try {
         const parsed = parseUpRequest(config);
-        if (source && !this.current) return await this.clone(config, parsed, source, waitTimeout_ms, steps, signal);
+        if (source && !this.current) return await this.clone(config, parsed, source, waitTimeoutMs, steps, signal);
         if (source && source.path !== this.current?.state.clonedFrom) {
           throw new SpecError(`cluster "${config.name}" exists; give the clone another --name`);
         }
@@ -185,9 +185,9 @@ export class Daemon {
         if (source) steps.info("The cluster exists, so it keeps its data");
         const requested = this.deps.driver.kind === "containers" ? forContainers(parsed, this.current) : parsed;
         const toRemove = this.current
-          ? await this.change(this.current, requested, waitTimeout_ms, steps)
+          ? await this.change(this.current, requested, waitTimeoutMs, steps)
           : await this.create(config, requested, steps);
-        await this.bringUp([], toRemove, waitTimeout_ms, steps, signal);
+        await this.bringUp([], toRemove, waitTimeoutMs, steps, signal);
       } finally {
         // This flotillad was started for a cluster that couldn't be created, for example because of an invalid flag.
         if (!this.current) this.deps.exit();
@@ -195,19 +195,19 @@ export class Daemon {
     });
   }
 
-  start(node: string, timeout_ms: number, steps: Steps): Promise<void> {
+  start(node: string, timeoutMs: number, steps: Steps): Promise<void> {
     const { signal } = this.starting;
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
-      const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
+      const waitTimeoutMs = timeoutMs || TIMEOUT_MS;
       if (!node) {
         await this.warnAboutHost(cluster, steps);
         cluster.state.down = [];
         const all = cluster.all().map(({ name }) => name);
-        return this.bringUp(all, [], waitTimeout_ms, steps, signal);
+        return this.bringUp(all, [], waitTimeoutMs, steps, signal);
       }
       await this.finishRestore(cluster, steps);
-      if (cluster.hollow.has(node)) return this.startHollowNode(node, waitTimeout_ms, steps, signal);
+      if (cluster.hollow.has(node)) return this.startHollowNode(node, waitTimeoutMs, steps, signal);
       this.node(node);
       cluster.setDown(node, false);
       cluster.state.desired = "running";
@@ -219,7 +219,7 @@ export class Daemon {
         await this.node(node).start(); // throws the reason if the node can't start
         const disabled = await this.node(node).startServices();
         for (const message of disabled) steps.info(message);
-        if (disabled.length === 0) await waitForNode(cluster, this.deps.clock, node, waitTimeout_ms, signal);
+        if (disabled.length === 0) await waitForNode(cluster, this.deps.clock, node, waitTimeoutMs, signal);
       });
     });
   }
@@ -367,13 +367,13 @@ export class Daemon {
     return this.cluster().requireNode(name);
   }
 
-  private startHollowNode(name: string, timeout_ms: number, steps: Steps, signal: AbortSignal): Promise<void> {
+  private startHollowNode(name: string, timeoutMs: number, steps: Steps, signal: AbortSignal): Promise<void> {
     const { clock } = this.deps;
     const cluster = this.running();
     if (!cluster) throw new UsageError("the cluster is not running; start it with: flotilla start");
     return steps.step("start", `Starting ${name}`, async () => {
       await cluster.hollow.setPower([name], "running");
-      await hollowNodesReady(cluster, { clock, signal }, clock.monotonic() + timeout_ms);
+      await hollowNodesReady(cluster, { clock, signal }, clock.monotonic() + timeoutMs);
     });
   }
 
@@ -405,7 +405,7 @@ export class Daemon {
   }
 
   /** Completes a restore that is committed, and waits for the cluster and its pods. */
-  private async bringUpRestored(restore: Restore, timeout_ms: number, steps: Steps, signal: AbortSignal): Promise<void> {
+  private async bringUpRestored(restore: Restore, timeoutMs: number, steps: Steps, signal: AbortSignal): Promise<void> {
     const { clock, watchdog } = this.deps;
     const { name, down } = restore.snapshot;
     watchdog?.start();
@@ -413,16 +413,16 @@ export class Daemon {
       void this.resume();
       throw new Error(`${errorMessage(error)}. Snapshot "${name}" is intact, and flotillad keeps trying to restore it`, { cause: error });
     });
-    const deadline_ms = clock.monotonic() + timeout_ms;
+    const deadlineMs = clock.monotonic() + timeoutMs;
     try {
-      await this.bringUp([], [], timeout_ms, steps, signal);
+      await this.bringUp([], [], timeoutMs, steps, signal);
       const cluster = this.cluster();
       const { deniesHostAccess = false } = cluster.spec;
       await waitForPods(
         { ...this.deps, client: cluster.apiClient(), signal, deniesHostAccess },
         readyPods(restore.keys, down),
         steps,
-        deadline_ms,
+        deadlineMs,
       );
     } catch (error) {
       throw new Error(`snapshot "${name}" is restored, but the cluster isn't ready: ${errorMessage(error)}`, { cause: error });
@@ -440,7 +440,7 @@ export class Daemon {
   private async bringUp(
     restore: readonly string[],
     toRemove: readonly string[],
-    waitTimeout_ms: number,
+    waitTimeoutMs: number,
     steps: Steps,
     signal: AbortSignal,
   ): Promise<void> {
@@ -455,8 +455,8 @@ export class Daemon {
     const { registryPort } = cluster.spec;
     if (registryPort) steps.info(`Registry: push images to localhost:${registryPort}/NAME, and use the same name in pods`);
     // Thousands of registrations would delay the real nodes, so hollow ones start last. They do so even if a real one isn't Ready.
-    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, toRemove).finally(() => cluster.hollow.start());
-    await waitForHollowNodes(cluster, { ...this.deps, signal }, steps, waitTimeout_ms);
+    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeoutMs, toRemove).finally(() => cluster.hollow.start());
+    await waitForHollowNodes(cluster, { ...this.deps, signal }, steps, waitTimeoutMs);
   }
 
   private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {
@@ -469,7 +469,7 @@ export class Daemon {
     config: ClusterConfig,
     requested: ChangeRequest,
     source: CloneSource,
-    timeout_ms: number,
+    timeoutMs: number,
     steps: Steps,
     signal: AbortSignal,
   ): Promise<void> {
@@ -478,7 +478,7 @@ export class Daemon {
     const { name, spec, chaos } = await importSnapshot(this.snapshots, source, requested, plan, steps);
     this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [], chaos, restoring: name, clonedFrom: source.path });
     this.current.save();
-    await this.bringUpRestored(await Restore.open(this.snapshots, this.current, name, steps), timeout_ms, steps, signal);
+    await this.bringUpRestored(await Restore.open(this.snapshots, this.current, name, steps), timeoutMs, steps, signal);
   }
 
   /** Chooses the spec of a new cluster, and checks that this host can run it. */
@@ -516,7 +516,7 @@ export class Daemon {
   }
 
   /** Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove. */
-  private async change(cluster: Cluster, requested: ChangeRequest, waitTimeout_ms: number, steps: Steps): Promise<string[]> {
+  private async change(cluster: Cluster, requested: ChangeRequest, waitTimeoutMs: number, steps: Steps): Promise<string[]> {
     const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
     const edited = controlPlanesOf(cluster.spec).flatMap(({ name }) => {
       const paths = this.layout.node(name);
@@ -544,7 +544,7 @@ export class Daemon {
     if (spec.registryPort) await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
     const joining = spec.nodes.length - cluster.spec.nodes.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
-    await rollOut(cluster, this.deps.clock, spec, steps, waitTimeout_ms);
+    await rollOut(cluster, this.deps.clock, spec, steps, waitTimeoutMs);
     return toRemove;
   }
 }

@@ -9,7 +9,7 @@ import { listenUnix } from "@flotilla/process/unix-socket.ts";
 
 const API_PORT = 6443;
 const TIMEOUT_MS = 1000;
-const RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 8 * 1024 * 1024;
 
 /** Sends GET requests to one API server through the relay, over a keep-alive connection. */
 export class ApiServerReader {
@@ -34,7 +34,7 @@ export class ApiServerReader {
         let text = "";
         response.setEncoding("utf8").on("data", (chunk: string) => {
           text += chunk;
-          if (text.length > RESPONSE_BYTES_MAX) request.destroy(new Error(`${path}: response too large`));
+          if (text.length > MAX_RESPONSE_BYTES) request.destroy(new Error(`${path}: response too large`));
         });
         response.on("end", () =>
           response.statusCode === 200 ? resolve(text) : reject(new Error(`${path} returned ${response.statusCode}`)),

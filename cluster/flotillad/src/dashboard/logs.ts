@@ -8,10 +8,10 @@ import { CRI_PREFIX } from "@flotilla/supervisor";
 import type { DashboardDaemon } from "./daemon.ts";
 
 const LINES = 200;
-const LINES_MAX = 10_000;
-const READ_BYTES_MAX = 1024 * 1024;
+const MAX_LINES = 10_000;
+const MAX_READ_BYTES = 1024 * 1024;
 /** Kubelets rotate logs at 10 MiB. */
-const HISTORY_BYTES_MAX = 12 * 1024 * 1024;
+const MAX_HISTORY_BYTES = 12 * 1024 * 1024;
 
 /** Serves the last log lines of a process or pod. Logs are files on this host, so no API server is needed. */
 export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"GET logs" | "GET lines", RouteHandler> {
@@ -26,8 +26,8 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
   return {
     "GET logs": async (query) => {
       const lines = Number(query.get("lines") ?? LINES);
-      if (!Number.isInteger(lines) || lines < 1 || lines > LINES_MAX) throw new UsageError(`lines: use a number from 1 to ${LINES_MAX}`);
-      const text = readTail(fileOf(query), READ_BYTES_MAX).replace(CRI_PREFIX, "");
+      if (!Number.isInteger(lines) || lines < 1 || lines > MAX_LINES) throw new UsageError(`lines: use a number from 1 to ${MAX_LINES}`);
+      const text = readTail(fileOf(query), MAX_READ_BYTES).replace(CRI_PREFIX, "");
       return text
         .split("\n")
         .slice(-lines - 1)
@@ -36,7 +36,7 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
     "GET lines": async (query) => {
       const until = Number(query.get("until") ?? Number.POSITIVE_INFINITY);
       if (Number.isNaN(until)) throw new UsageError("until: use a time in Unix milliseconds");
-      return linesUntil(readTail(fileOf(query), query.has("until") ? HISTORY_BYTES_MAX : READ_BYTES_MAX), until, LINES);
+      return linesUntil(readTail(fileOf(query), query.has("until") ? MAX_HISTORY_BYTES : MAX_READ_BYTES), until, LINES);
     },
   };
 }
@@ -54,10 +54,10 @@ function podLog(daemon: DashboardDaemon, live: LiveTable, namespace: string, nam
       .flatMap((entry) => readdirSync(join(dir, pod, entry)).map((run) => join(dir, pod, entry, run))),
   );
   const dated = files.flatMap((path) => {
-    const mtime_ms = statSync(path, { throwIfNoEntry: false })?.mtimeMs;
-    return mtime_ms === undefined ? [] : [{ path, mtime_ms }];
+    const mtimeMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs;
+    return mtimeMs === undefined ? [] : [{ path, mtimeMs }];
   });
-  return dated.sort((a, b) => b.mtime_ms - a.mtime_ms)[0]?.path;
+  return dated.sort((a, b) => b.mtimeMs - a.mtimeMs)[0]?.path;
 }
 
 function readTail(file: string, bytesMax: number): string {

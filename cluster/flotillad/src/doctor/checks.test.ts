@@ -23,8 +23,8 @@ const HEALTHY: HostFacts = {
   routes: ["192.168.1.0/24"],
   nodeProbes: [],
   ports: [],
-  availableMemory_bytes: 8e9,
-  disk: { path: "/home/ana", free_bytes: 50e9 },
+  availableMemoryBytes: 8e9,
+  disk: { path: "/home/ana", freeBytes: 50e9 },
 };
 
 const WSL = "5.10.16.3-microsoft-standard-WSL2";
@@ -102,10 +102,10 @@ const HOSTS: [name: string, facts: Partial<HostFacts>, problem?: RegExp][] = [
     /^error node-network.*iptables/s,
   ],
   ["one partitioned node", { nodeProbes: [true, false].map((isReachable) => ({ address: "198.19.0.11", isReachable })) }],
-  ["little memory", { availableMemory_bytes: 500e6 }, /^warning memory: 500 MB available.*--control-planes 1/s],
-  ["little memory next to a running cluster", { availableMemory_bytes: 500e6, isRunning: true }],
-  ["little disk space", { disk: { path: "/", free_bytes: 500e6 } }, /^warning disk/],
-  ["a full disk", { disk: { path: "/", free_bytes: 1e6 } }, /^error disk.*--state-dir/s],
+  ["little memory", { availableMemoryBytes: 500e6 }, /^warning memory: 500 MB available.*--control-planes 1/s],
+  ["little memory next to a running cluster", { availableMemoryBytes: 500e6, isRunning: true }],
+  ["little disk space", { disk: { path: "/", freeBytes: 500e6 } }, /^warning disk/],
+  ["a full disk", { disk: { path: "/", freeBytes: 1e6 } }, /^error disk.*--state-dir/s],
 ];
 
 for (const [name, facts, expected] of HOSTS) {

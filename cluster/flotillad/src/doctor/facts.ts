@@ -29,8 +29,8 @@ export interface HostFacts {
   /** Empty unless the nodes are running containers. */
   nodeProbes: readonly NodeProbe[];
   ports: readonly PortFacts[];
-  availableMemory_bytes: number;
-  disk: { path: string; free_bytes: number };
+  availableMemoryBytes: number;
+  disk: { path: string; freeBytes: number };
 }
 
 export interface NodeProbe {

@@ -52,7 +52,7 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
     routes: routes.filter((route) => !overlapsAny(route, ownRanges(spec.network))),
     nodeProbes: ownRanges(spec.network).length > 0 ? await probeNodes(runningNodes) : [],
     ports,
-    availableMemory_bytes: Math.min(freemem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
+    availableMemoryBytes: Math.min(freemem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
     disk: inspectDisk(layout.state),
   };
 }
@@ -105,7 +105,7 @@ function isWritable(dir: string): boolean {
 function inspectDisk(dir: string): HostFacts["disk"] {
   if (!existsSync(dir)) return inspectDisk(dirname(dir));
   const { bavail, bsize } = statfsSync(dir);
-  return { path: dir, free_bytes: bavail * bsize };
+  return { path: dir, freeBytes: bavail * bsize };
 }
 
 type Port = Omit<PortFacts, "error">;

@@ -44,14 +44,14 @@ const IDLE_BYTES = { cluster: 200e6, controlPlane: 200e6, worker: 90e6 };
 
 const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} MB`;
 
-export function memory({ availableMemory_bytes, spec, isRunning, kernel }: HostFacts): Verdict {
-  const available = `${megabytes(availableMemory_bytes)} available`;
+export function memory({ availableMemoryBytes, spec, isRunning, kernel }: HostFacts): Verdict {
+  const available = `${megabytes(availableMemoryBytes)} available`;
   const controlPlanes = controlPlanesOf(spec).length;
-  const nodes_bytes = controlPlanes * IDLE_BYTES.controlPlane + (spec.nodes.length - controlPlanes) * IDLE_BYTES.worker;
-  const needed_bytes = IDLE_BYTES.cluster + (isRunning ? 0 : nodes_bytes);
-  if (availableMemory_bytes >= needed_bytes) return ok(available);
+  const nodesBytes = controlPlanes * IDLE_BYTES.controlPlane + (spec.nodes.length - controlPlanes) * IDLE_BYTES.worker;
+  const neededBytes = IDLE_BYTES.cluster + (isRunning ? 0 : nodesBytes);
+  if (availableMemoryBytes >= neededBytes) return ok(available);
   return warning(
-    `${available}, but the cluster needs about ${megabytes(needed_bytes)}${isRunning ? " more" : ""}, so components may be OOM-killed`,
+    `${available}, but the cluster needs about ${megabytes(neededBytes)}${isRunning ? " more" : ""}, so components may be OOM-killed`,
     "Free some memory, or create a smaller cluster: flotilla up --control-planes 1 --workers 1",
     ...(/microsoft/i.test(kernel) ? ["Or raise `memory` under [wsl2] in %UserProfile%\\.wslconfig, then: wsl --shutdown"] : []),
   );
@@ -62,10 +62,10 @@ export const DISK_FULL_BYTES = 50e6;
 /** Enough for a few images. */
 const DISK_LOW_BYTES = 1e9;
 
-export function disk({ disk: { path, free_bytes } }: HostFacts): Verdict {
-  const free = `${megabytes(free_bytes)} free in ${path}`;
-  if (free_bytes >= DISK_LOW_BYTES) return ok(free);
+export function disk({ disk: { path, freeBytes } }: HostFacts): Verdict {
+  const free = `${megabytes(freeBytes)} free in ${path}`;
+  if (freeBytes >= DISK_LOW_BYTES) return ok(free);
   const remedy = "Free some space, or keep the cluster on another disk with --state-dir or FLOTILLA_HOME.";
-  if (free_bytes < DISK_FULL_BYTES) return error(`${free}, which is too little for etcd`, remedy);
+  if (freeBytes < DISK_FULL_BYTES) return error(`${free}, which is too little for etcd`, remedy);
   return warning(`${free}, so image pulls may fill the disk`, remedy);
 }

@@ -6,11 +6,11 @@ import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { answerHostName } from "./host-name.ts";
 
 const HEADER_BYTES = 2;
-const QUERY_BYTES_MAX = 4096;
+const MAX_QUERY_BYTES = 4096;
 /** Timeout per nameserver. resolv.conf(5) defaults to 5 s, but the client in the cluster has its own timeout. */
 const QUERY_TIMEOUT_MS = 900;
 /** After this many consecutive failures, a nameserver is skipped for `SKIP_MS`. A single slow response doesn't count. */
-const FAILURES_MAX = 2;
+const MAX_FAILURES = 2;
 const SKIP_MS = 5000;
 const DNS_PORT = 53;
 
@@ -33,7 +33,7 @@ export async function serveHostDns(path: string, clock: Clock, hostAddress: stri
       received = Buffer.concat([received, chunk]);
       if (received.length < HEADER_BYTES) return;
       const size = received.readUInt16BE(0);
-      if (size > QUERY_BYTES_MAX) return void client.destroy();
+      if (size > MAX_QUERY_BYTES) return void client.destroy();
       if (received.length < HEADER_BYTES + size) return;
       client.pause();
       respond(received.subarray(HEADER_BYTES, HEADER_BYTES + size)).then(
@@ -65,17 +65,17 @@ export function hostNameServers(resolvConf = "/etc/resolv.conf"): string[] {
  * offline host most queries fail fast instead of timing out.
  */
 export function createForwarder(clock: Clock, exchange: (server: string, query: Buffer) => Promise<Buffer>) {
-  const failing = new Map<string, { failures: number; until_ms: number }>();
+  const failing = new Map<string, { failures: number; untilMs: number }>();
   const recordFailure = (server: string) => {
     const failures = (failing.get(server)?.failures ?? 0) + 1;
-    failing.set(server, { failures, until_ms: failures < FAILURES_MAX ? 0 : clock.monotonic() + SKIP_MS });
+    failing.set(server, { failures, untilMs: failures < MAX_FAILURES ? 0 : clock.monotonic() + SKIP_MS });
   };
   return async (servers: readonly string[], query: Buffer): Promise<Buffer> => {
     for (const server of servers) {
       const state = failing.get(server);
-      if (state && state.until_ms > clock.monotonic()) continue;
+      if (state && state.untilMs > clock.monotonic()) continue;
       // Half-open: this query probes the server, and other queries skip it until it responds.
-      if (state && state.failures >= FAILURES_MAX) recordFailure(server);
+      if (state && state.failures >= MAX_FAILURES) recordFailure(server);
       try {
         const response = await exchange(server, query);
         failing.delete(server);

@@ -46,7 +46,7 @@ export function clusterFaults(
   const orphans = readOptionalJson<SavedFault[]>(file) ?? [];
   const openMember = (port: "peer" | "client") => (name: string) => {
     const node = controlPlanesOf(cluster().spec).find((node) => node.name === name)!;
-    const cas = loadCas(layout, { now_ms: clock.now(), random });
+    const cas = loadCas(layout, { nowMs: clock.now(), random });
     return openMemberChannel(layout, node, port, etcdCredentials(cas, clock, random), clock);
   };
   // Faults on the same node share its channels, which stay open until flotillad exits.

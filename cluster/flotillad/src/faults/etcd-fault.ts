@@ -28,7 +28,7 @@ export class EtcdMemberFault implements InjectedFault {
   private readonly channel: Pick<Channel, "call">;
   private readonly clock: Clock;
   private readonly isRunning: () => Promise<boolean>;
-  private polled_ms = Number.NEGATIVE_INFINITY;
+  private polledMs = Number.NEGATIVE_INFINITY;
   /** The member's counters at the last poll. They reset when it restarts. */
   private lastHits = new Map<string, number>();
   private readonly hits = new Map<string, number>();
@@ -44,21 +44,21 @@ export class EtcdMemberFault implements InjectedFault {
   }
 
   async apply(): Promise<void> {
-    if (this.clock.monotonic() - this.polled_ms < POLL_INTERVAL_MS) return;
-    const first = this.polled_ms === Number.NEGATIVE_INFINITY;
+    if (this.clock.monotonic() - this.polledMs < POLL_INTERVAL_MS) return;
+    const first = this.polledMs === Number.NEGATIVE_INFINITY;
     const hasExited = !first && (await this.hasExited());
     if (!hasExited && (first || !(await this.isApplied()))) {
       if (!first) this.countExit();
       this.isDown = false;
-      const { hits } = await this.channel.call(FaultsService.setFaults, { faults: this.faults }, { timeout_ms: TIMEOUT_MS });
+      const { hits } = await this.channel.call(FaultsService.setFaults, { faults: this.faults }, { timeoutMs: TIMEOUT_MS });
       if (first) this.lastHits = new Map(Object.entries(hits));
     }
-    this.polled_ms = this.clock.monotonic();
+    this.polledMs = this.clock.monotonic();
   }
 
   async effect(): Promise<Effect> {
     // The fault may have made the member exit. On any error, the previous counts still hold and healing must continue.
-    const reply = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
+    const reply = await this.channel.call(FaultsService.getFaults, {}, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
     if (reply) this.count(reply.hits);
     else await this.hasExited();
     const details = [...this.hits].map(([counter, count]) => `${counter} ${count} times`);
@@ -73,14 +73,14 @@ export class EtcdMemberFault implements InjectedFault {
     const { disk, network, clock } = this.faults;
     // Only reset the fields that this fault set. The others may belong to another fault.
     const healthy = { disk: disk && HEALTHY.disk, network: network && HEALTHY.network, clock: clock && HEALTHY.clock };
-    for (const deadline_ms = this.clock.monotonic() + RESTART_MS; ; await sleep(this.clock, RETRY_MS)) {
+    for (const deadlineMs = this.clock.monotonic() + RESTART_MS; ; await sleep(this.clock, RETRY_MS)) {
       try {
-        await this.channel.call(FaultsService.setFaults, { faults: healthy }, { timeout_ms: TIMEOUT_MS });
+        await this.channel.call(FaultsService.setFaults, { faults: healthy }, { timeoutMs: TIMEOUT_MS });
         return;
       } catch (error) {
         // The faults are gone with the process. Don't wait for a restart: the kubelet's backoff can last minutes.
         if (!(await this.mayBeRunning())) return;
-        if (this.clock.monotonic() > deadline_ms) throw error;
+        if (this.clock.monotonic() > deadlineMs) throw error;
       }
     }
   }
@@ -105,7 +105,7 @@ export class EtcdMemberFault implements InjectedFault {
   }
 
   private async isApplied(): Promise<boolean> {
-    const { faults, hits } = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS });
+    const { faults, hits } = await this.channel.call(FaultsService.getFaults, {}, { timeoutMs: TIMEOUT_MS });
     this.count(hits);
     return SUBSYSTEMS.some(
       (subsystem) => this.faults[subsystem] && JSON.stringify(faults?.[subsystem]) !== JSON.stringify(HEALTHY[subsystem]),

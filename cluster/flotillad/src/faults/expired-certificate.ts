@@ -52,7 +52,7 @@ export class ExpiredCertificate implements InjectedFault {
   async apply(): Promise<void> {
     if (this.paths().every((path) => existsSync(path + BACKUP_SUFFIX))) return;
     const { clock, random } = this.deps;
-    const env = { now_ms: clock.now() - AGE_MS, random };
+    const env = { nowMs: clock.now() - AGE_MS, random };
     const certificates = issueControlPlane(loadCas(this.layout, env), namesOf(this.spec, this.node), env);
     const pairs: Record<string, KeyPair> = {
       apiserver: certificates.apiserver,
@@ -70,14 +70,14 @@ export class ExpiredCertificate implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    let notAfter_ms: number;
+    let notAfterMs: number;
     try {
-      notAfter_ms = await this.servedCertificateExpiry();
+      notAfterMs = await this.servedCertificateExpiry();
     } catch (error) {
       return { hits: 0, text: `the component is not responding: ${errorMessage(error)}` };
     }
-    const day = new Date(notAfter_ms).toISOString().slice(0, 10);
-    return notAfter_ms < this.deps.clock.now()
+    const day = new Date(notAfterMs).toISOString().slice(0, 10);
+    return notAfterMs < this.deps.clock.now()
       ? { hits: 1, text: `the certificate expired on ${day}` }
       : { hits: 0, text: `still serves the certificate that is valid until ${day}` };
   }

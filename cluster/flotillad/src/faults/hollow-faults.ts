@@ -123,8 +123,8 @@ class HollowPowerFault implements InjectedFault {
 
 /** Makes one fault of its parts on hollow and on real nodes. */
 export const bothParts = (hollow: InjectedFault, real: InjectedFault): InjectedFault => ({
-  get since_ms() {
-    return real.since_ms;
+  get sinceMs() {
+    return real.sinceMs;
   },
   exclusive: [...(hollow.exclusive ?? []), ...(real.exclusive ?? [])],
   apply: () => allOrFirstError([hollow.apply(), real.apply()]).then(() => {}),

@@ -19,7 +19,7 @@ export function revisionsOf({ name, address }: NodeSpec, { layout, etcdClient }:
   return {
     async stored() {
       const request = RangeRequest.create({ key: Buffer.from("/"), countOnly: true });
-      const { header } = await (await etcdClient(name)).call(KVService.range, request, { timeout_ms: TIMEOUT_MS });
+      const { header } = await (await etcdClient(name)).call(KVService.range, request, { timeoutMs: TIMEOUT_MS });
       return header!.revision;
     },
     async served() {

@@ -17,7 +17,7 @@ function twoNodes(failing?: Action) {
     name,
     state: "running" as PoweredNode["state"],
     container: "responsive" as const,
-    frozen_ms: 1000 + 2 * i,
+    frozenMs: 1000 + 2 * i,
     async power(action: Action) {
       for (let turn = 0; turn < 20 * i; turn++) await Promise.resolve();
       if (i === 1 && action === failing) throw new Error("the agent is not responding");

@@ -8,19 +8,19 @@ import type { NodeHandle } from "../nodes/index.ts";
 
 type PowerRecord = Pick<Cluster, "setDown"> & { state: DownNodes };
 
-export type PoweredNode = Pick<NodeHandle, "name" | "state" | "container" | "frozen_ms" | "power" | "start">;
+export type PoweredNode = Pick<NodeHandle, "name" | "state" | "container" | "frozenMs" | "power" | "start">;
 
 /**
  * Cuts the power of several nodes at the same instant. Each agent needs a different time for that, in which the others could notice a
  * silent peer and react, for example by saving their state. So all nodes are frozen first, which only takes one signal for each process.
  */
 export class SimultaneousPowerFault implements InjectedFault {
-  since_ms: number | undefined;
+  sinceMs: number | undefined;
   private readonly cluster: PowerRecord;
   private readonly nodes: readonly PoweredNode[];
   private readonly limit: string | undefined;
   /** The time between the first and the last node's freeze. */
-  private spread_ms = 0;
+  private spreadMs = 0;
   private wasRefused = false;
 
   /** @param limit how the failure differs from a real one in this cluster */
@@ -31,16 +31,16 @@ export class SimultaneousPowerFault implements InjectedFault {
   }
 
   async apply(): Promise<void> {
-    if (this.since_ms === undefined) await this.freeze();
+    if (this.sinceMs === undefined) await this.freeze();
     const powered = this.nodes.filter(({ state }) => state !== "dead");
     for (const { name } of powered) this.cluster.setDown(name, true, "fault");
     await allOrFirstError(powered.map((node) => node.power(Action.CUT)));
   }
 
   async effect(): Promise<Effect> {
-    if (this.since_ms === undefined) return { hits: 0, text: "nothing yet" };
+    if (this.sinceMs === undefined) return { hits: 0, text: "nothing yet" };
     const names = this.nodes.map(({ name }) => name).join(", ");
-    const text = `powered off ${names} within ${Math.floor(this.spread_ms) + 1} ms of each other${this.limit ? `, but ${this.limit}` : ""}`;
+    const text = `powered off ${names} within ${Math.floor(this.spreadMs) + 1} ms of each other${this.limit ? `, but ${this.limit}` : ""}`;
     return { hits: this.nodes.length, text };
   }
 
@@ -63,8 +63,8 @@ export class SimultaneousPowerFault implements InjectedFault {
     if (stopped) throw new UsageError(`${stopped.name} is not running`);
     await allOrFirstError(nodes.map((node) => node.power(Action.PREPARE_FREEZE)));
     await allOrFirstError(nodes.map((node) => node.power(Action.FREEZE)));
-    const times_ms = nodes.map(({ frozen_ms }) => frozen_ms);
-    this.since_ms = Math.round(Math.min(...times_ms));
-    this.spread_ms = Math.max(...times_ms) - Math.min(...times_ms);
+    const timesMs = nodes.map(({ frozenMs }) => frozenMs);
+    this.sinceMs = Math.round(Math.min(...timesMs));
+    this.spreadMs = Math.max(...timesMs) - Math.min(...timesMs);
   }
 }

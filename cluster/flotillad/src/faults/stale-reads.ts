@@ -20,8 +20,8 @@ export class StaleReads implements InjectedFault {
     this.revisions = revisions;
   }
 
-  get since_ms(): number | undefined {
-    return this.watchStall.since_ms;
+  get sinceMs(): number | undefined {
+    return this.watchStall.sinceMs;
   }
 
   apply(): Promise<void> {

@@ -54,11 +54,11 @@ export class AgentClient {
   }
 
   /** Resolves to whether the agent is connected, as soon as it is or after the timeout. */
-  async waitUntilPresent(timeout_ms: number): Promise<boolean> {
+  async waitUntilPresent(timeoutMs: number): Promise<boolean> {
     const { clock } = this.deps;
-    const deadline_ms = clock.monotonic() + timeout_ms;
+    const deadlineMs = clock.monotonic() + timeoutMs;
     this.waiters++;
-    while (this.presence === "absent" && clock.monotonic() < deadline_ms && !this.closed.signal.aborted) {
+    while (this.presence === "absent" && clock.monotonic() < deadlineMs && !this.closed.signal.aborted) {
       await sleep(clock, RECONNECT_MS.awaited);
     }
     this.waiters--;

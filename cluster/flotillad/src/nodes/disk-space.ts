@@ -1,6 +1,6 @@
 import type { Layout, NodeSpec } from "@flotilla/cluster-spec";
 import { limitAvailableSpace, measureUnwrittenBytes } from "@flotilla/linux/loop-device.ts";
-import { freeSpace_bytes } from "./disk-support.ts";
+import { freeSpaceBytes } from "./disk-support.ts";
 
 const MIB = 2 ** 20;
 /** What a node must leave free on the host. Workers are full first, so that etcd can still record their evictions. */
@@ -13,6 +13,6 @@ const HOST_RESERVE_BYTES = { worker: 160 * MIB, "control-plane": 32 * MIB };
 export function limitDisksToHost(layout: Layout, nodes: readonly NodeSpec[]): void {
   const disks = nodes.map(({ name, role }) => ({ role, directory: layout.node(name).root, image: layout.nodeDisk(name) }));
   const promisedBytes = disks.reduce((sum, { directory, image }) => sum + measureUnwrittenBytes(directory, image), 0);
-  const freeBytes = freeSpace_bytes(layout.state) - promisedBytes;
+  const freeBytes = freeSpaceBytes(layout.state) - promisedBytes;
   for (const { role, directory, image } of disks) limitAvailableSpace(directory, image, Math.max(0, freeBytes - HOST_RESERVE_BYTES[role]));
 }

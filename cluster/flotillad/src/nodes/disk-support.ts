@@ -12,18 +12,18 @@ type NodeStorage = NonNullable<ClusterSpec["nodeStorage"]>;
 
 const GIB = 2 ** 30;
 /** Images are sparse. If the host's disk fills up, they fail with I/O errors, where a directory would only be full. */
-const FREE_BYTES_MIN = 4 * GIB;
-const DEFAULT_DISK_BYTES_MAX = 100 * GIB;
+const MIN_FREE_BYTES = 4 * GIB;
+const DEFAULT_MAX_DISK_BYTES = 100 * GIB;
 
 /** Returns the free space of the file system that has this path. */
-export const freeSpace_bytes = (path: string): number => {
+export const freeSpaceBytes = (path: string): number => {
   const { bavail, bsize } = statfsSync(path);
   return bavail * bsize;
 };
 
 /** The size of a new disk whose size the user hasn't chosen: the host's free space, within bounds. */
-export const defaultDisk_bytes = (layout: Layout): number =>
-  Math.min(DEFAULT_DISK_BYTES_MAX, Math.max(FREE_BYTES_MIN, freeSpace_bytes(layout.state)));
+export const defaultDiskBytes = (layout: Layout): number =>
+  Math.min(DEFAULT_MAX_DISK_BYTES, Math.max(MIN_FREE_BYTES, freeSpaceBytes(layout.state)));
 
 /** Decides whether the nodes of a new cluster get disks of their own, by mounting a small one. */
 export async function chooseNodeStorage(layout: Layout, spec: ClusterSpec, driver: Driver["kind"], log: Logger): Promise<NodeStorage> {
@@ -41,7 +41,7 @@ function deviceProblem(driver: Driver["kind"]): string | undefined {
 }
 
 function hostProblem(layout: Layout, spec: ClusterSpec): string | undefined {
-  if (freeSpace_bytes(layout.state) < FREE_BYTES_MIN) return `${dirname(layout.state)} had less than ${FREE_BYTES_MIN / GIB} GiB free`;
+  if (freeSpaceBytes(layout.state) < MIN_FREE_BYTES) return `${dirname(layout.state)} had less than ${MIN_FREE_BYTES / GIB} GiB free`;
   if (spec.runtime === "docker" && !dockerSeesMounts(spec.dockerEndpoint)) return "the Docker daemon doesn't see this host's mounts";
   return undefined;
 }

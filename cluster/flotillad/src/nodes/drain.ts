@@ -23,7 +23,7 @@ const nameOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.
  * Evicts all pods from a node and waits until they are gone. Disruption budgets are respected.
  * @throws Error that lists the pods that can't be evicted. The node is schedulable again in this case
  */
-export async function drain(client: ApiClient, clock: Clock, node: string, deadline_ms: number): Promise<void> {
+export async function drain(client: ApiClient, clock: Clock, node: string, deadlineMs: number): Promise<void> {
   const pods = async () => (await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` })).items;
   const unmanaged = (await pods()).filter((pod) => drainVerdict(pod) === "refuse");
   if (unmanaged.length > 0) {
@@ -37,7 +37,7 @@ export async function drain(client: ApiClient, clock: Clock, node: string, deadl
     const remaining = (await pods()).filter((pod) => drainVerdict(pod) !== "leave");
     if (remaining.length === 0) return;
     for (const pod of remaining) why = (await evict(client, pod)) ?? why;
-    if (clock.monotonic() > deadline_ms) {
+    if (clock.monotonic() > deadlineMs) {
       await cordon(client, node, false);
       throw new Error(`${node} was not removed: ${remaining.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`);
     }

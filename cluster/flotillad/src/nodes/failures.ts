@@ -7,7 +7,7 @@ export class ComponentFailedError extends Error {
 }
 
 /** A component that has exited this often counts as failed. Fewer exits happen by chance on a loaded host. */
-const EXITS_MAX = 3;
+const MAX_EXITS = 3;
 /** No component counts as failed during this period. At startup it may exit several times until its dependencies are up. */
 const STARTUP_GRACE_MS = 4000;
 /** Minimum interval between checks. Each check queries the container runtimes of all nodes. */
@@ -26,8 +26,8 @@ export class CrashLoopDetector {
   private readonly lastErrorOf: (component: ComponentStatus) => string | undefined;
   /** Each component's restart count at the first check. It is lowered when a new pod resets the count. */
   private readonly before = new Map<string, number>();
-  private readonly started_ms: number;
-  private checked_ms = Number.NEGATIVE_INFINITY;
+  private readonly startedMs: number;
+  private checkedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     clock: Clock,
@@ -37,18 +37,18 @@ export class CrashLoopDetector {
     this.clock = clock;
     this.components = components;
     this.lastErrorOf = lastErrorOf;
-    this.started_ms = clock.monotonic();
+    this.startedMs = clock.monotonic();
   }
 
   /** @throws ComponentFailedError that names the component and its last error */
   check = async (): Promise<void> => {
-    if (this.clock.monotonic() - this.checked_ms < PERIOD_MS) return;
-    this.checked_ms = this.clock.monotonic();
-    const looping = (await this.countExits()).filter(({ exits }) => exits >= EXITS_MAX);
+    if (this.clock.monotonic() - this.checkedMs < PERIOD_MS) return;
+    this.checkedMs = this.clock.monotonic();
+    const looping = (await this.countExits()).filter(({ exits }) => exits >= MAX_EXITS);
     const failing = looping
       .map(({ status }) => ({ ...status, why: this.lastErrorOf(status) }))
       .find(({ why = "" }) => !LEASE_LOST.test(why));
-    if (!failing || this.clock.monotonic() - this.started_ms < STARTUP_GRACE_MS) return;
+    if (!failing || this.clock.monotonic() - this.startedMs < STARTUP_GRACE_MS) return;
     const { component, node, why } = failing;
     throw new ComponentFailedError(
       `${component} on ${node} keeps crashing${why ? `: ${why}` : ""}; see \`flotilla logs ${component}@${node}\``,

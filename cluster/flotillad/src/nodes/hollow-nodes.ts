@@ -1,6 +1,6 @@
 import { type HollowNodeSpec, hollowNodesOf } from "@flotilla/api/hollow.ts";
 import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
-import { type ClusterSpec, hollowCountOf, nodeLeaseDuration_s } from "@flotilla/cluster-spec";
+import { type ClusterSpec, hollowCountOf, nodeLeaseDurationSeconds } from "@flotilla/cluster-spec";
 import { type ClusterState, type DownCause, findDownByUser, recordDown } from "../config/index.ts";
 import { HOLLOW_COMPONENT, type HollowProcess } from "./hollow-process.ts";
 
@@ -153,13 +153,13 @@ export class HollowNodes {
       save();
       if (!this.restartCheck) return;
       const { spec, down, pausedHollow: paused = [] } = this.state;
-      const pools = (spec.hollowPools ?? []).map(({ startLatency_ms, ...pool }) => ({
+      const pools = (spec.hollowPools ?? []).map(({ startLatencyMs, ...pool }) => ({
         ...pool,
-        startLatencyMs: Math.round(startLatency_ms),
+        startLatencyMs: Math.round(startLatencyMs),
       }));
       const { pid } = process;
       const partitioned = [...this.partitions.values()].flat();
-      await process.apply({ pools, down, paused, partitioned, leaseDurationSeconds: nodeLeaseDuration_s(spec) });
+      await process.apply({ pools, down, paused, partitioned, leaseDurationSeconds: nodeLeaseDurationSeconds(spec) });
       this.syncedPid = pid;
     });
     return this.nextRequest;

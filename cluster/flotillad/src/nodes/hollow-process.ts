@@ -53,14 +53,14 @@ export function createHollowProcess(
     deps,
   );
   const call = async <Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> => {
-    const deadline_ms = clock.monotonic() + TIMEOUT_MS;
+    const deadlineMs = clock.monotonic() + TIMEOUT_MS;
     for (;;) {
       const channel = new Channel(`unix://${socket}`, { clock });
       try {
         await channel.ready(TIMEOUT_MS);
-        return await channel.call(method, request, { timeout_ms: TIMEOUT_MS });
+        return await channel.call(method, request, { timeoutMs: TIMEOUT_MS });
       } catch (error) {
-        if (!isUnsent(error) || clock.monotonic() > deadline_ms) {
+        if (!isUnsent(error) || clock.monotonic() > deadlineMs) {
           throw new Error(`${HOLLOW_COMPONENT}: ${errorMessage(error)}; see: flotilla logs ${HOLLOW_COMPONENT}`, { cause: error });
         }
       } finally {
@@ -77,7 +77,7 @@ export function createHollowProcess(
       return supervised.restartCount;
     },
     async start(spec) {
-      const env = { now_ms: clock.now(), random };
+      const env = { nowMs: clock.now(), random };
       replaceFile(kubeconfig, hollowKubeconfig(spec, loadCas(layout, env), env), 0o600);
       // Otherwise connections to the pods of hollow nodes would leave the cluster, and hang.
       const routes = (spec.hollowPools ?? []).map(({ podSubnet }) => `route replace unreachable ${podSubnet}`);

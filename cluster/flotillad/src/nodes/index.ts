@@ -4,7 +4,7 @@ export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
 export { containerdPaths, ensureMirrorToken, findBinary, mirrorOf, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
 export { currentContainerId } from "./current-container.ts";
 export { limitDisksToHost } from "./disk-space.ts";
-export { chooseNodeStorage, freeSpace_bytes, powerFailureLimit } from "./disk-support.ts";
+export { chooseNodeStorage, freeSpaceBytes, powerFailureLimit } from "./disk-support.ts";
 export { drain, removeNode } from "./drain.ts";
 export type { Driver } from "./driver.ts";
 export { ComponentFailedError, CrashLoopDetector, lastError } from "./failures.ts";

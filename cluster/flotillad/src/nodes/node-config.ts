@@ -4,7 +4,7 @@ import { parseDuration } from "@flotilla/base";
 import { componentEnv, nodeCommand, nodeDirs, resourcesOf, STAGING } from "@flotilla/cluster-spec";
 import type { NodeConfig } from "@flotilla/rpc/node";
 import { type NodeContext, nodeContainerLabels, nodeServices, viewOf } from "./components.ts";
-import { defaultDisk_bytes } from "./disk-support.ts";
+import { defaultDiskBytes } from "./disk-support.ts";
 import { cgroupConfig } from "./resources.ts";
 import { shellEnvironment } from "./shell.ts";
 
@@ -14,7 +14,7 @@ export function nodeConfig(context: NodeContext): NodeConfig {
   const paths = layout.node(node.name);
   const { root, kubelet, cri, criSocket, podLogs } = paths;
   const diskSize = resourcesOf(spec, node).disk;
-  const disk = () => ({ image: layout.nodeDisk(node.name), sizeBytes: diskSize ? quantityValue(diskSize) : defaultDisk_bytes(layout) });
+  const disk = () => ({ image: layout.nodeDisk(node.name), sizeBytes: diskSize ? quantityValue(diskSize) : defaultDiskBytes(layout) });
   return {
     name: node.name,
     paths: { root, kubelet, runtime: cri, criSocket, podLogs, staging: join(root, STAGING), directories: nodeDirs(paths) },
@@ -22,7 +22,7 @@ export function nodeConfig(context: NodeContext): NodeConfig {
     cgroup: cgroupConfig(layout, spec, node),
     disk: spec.nodeStorage?.kind === "disk" ? disk() : undefined,
     docker: spec.runtime === "docker" ? { endpoint: spec.dockerEndpoint, labels: nodeContainerLabels(context) } : undefined,
-    shutdownPeriodMs: Math.ceil(shutdownPeriod_ms(context)),
+    shutdownPeriodMs: Math.ceil(shutdownPeriodMs(context)),
     shell: shellEnvironment(context),
     faultAgent: { argv: nodeCommand(install, "fault-agent"), env: componentEnv(install) },
     sandbox: driver.sandbox(node, spec.network, viewOf(context)),
@@ -30,7 +30,7 @@ export function nodeConfig(context: NodeContext): NodeConfig {
 }
 
 /** Returns the graceful node shutdown period that the kubelet's flags configure. */
-function shutdownPeriod_ms({ spec, node }: NodeContext): number {
+function shutdownPeriodMs({ spec, node }: NodeContext): number {
   const flags = { ...spec.flags.kubelet, ...node.kubeletFlags };
   const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "").split(",").map((step) => Number(step.split("=")[1] ?? 0) * 1000);
   return (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) + steps.reduce((sum, ms) => sum + ms, 0);

@@ -114,7 +114,7 @@ export class NodeHandle implements AgentNode {
   }
 
   /** Unix time at which the action FREEZE last stopped the node's processes. */
-  get frozen_ms(): number {
+  get frozenMs(): number {
     return this.status?.frozenMs ?? 0;
   }
 
@@ -131,9 +131,9 @@ export class NodeHandle implements AgentNode {
   }
 
   /** Calls the agent. @throws UsageError if it refuses or can't be reached */
-  async call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms?: number): Promise<R> {
+  async call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeoutMs?: number): Promise<R> {
     const unreachable = await this.reachAgent();
-    return callAgent(this.agent.channel, method, request, { timeout_ms, unreachable });
+    return callAgent(this.agent.channel, method, request, { timeoutMs, unreachable });
   }
 
   /** Like `call`, for a call that lasts until the agent ends it or the signal aborts. It then rejects with the signal's reason. */

@@ -107,7 +107,7 @@ export class NodeProvisioner {
   }
 
   private env() {
-    return { now_ms: this.deps.clock.now(), random: this.deps.random };
+    return { nowMs: this.deps.clock.now(), random: this.deps.random };
   }
 
   /** Returns a node's spec. @throws Error that lists the nodes, if there is no such node */

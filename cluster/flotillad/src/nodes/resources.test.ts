@@ -19,7 +19,7 @@ const SPEC: ClusterSpec = {
 const ROOTLESS: Partial<ClusterSpec> = { nodeStorage: { kind: "directory", reason: "loop devices need root" } };
 
 const check = (change: Partial<ClusterSpec>, cgroupProblem?: string) => () =>
-  checkResources({ ...SPEC, ...change }, { cpus: 4, memory_bytes: 2 ** 33, cgroupProblem: () => cgroupProblem });
+  checkResources({ ...SPEC, ...change }, { cpus: 4, memoryBytes: 2 ** 33, cgroupProblem: () => cgroupProblem });
 
 const fileWith = (resources: string) =>
   parseClusterFile(

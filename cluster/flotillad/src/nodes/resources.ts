@@ -61,13 +61,13 @@ const dockerObstacle = (spec: ClusterSpec, name: ResourceName): string | undefin
 /** The size of the host, and what keeps it from enforcing limits. */
 export interface ResourceHost {
   cpus: number;
-  memory_bytes: number;
+  memoryBytes: number;
   cgroupProblem(): string | undefined;
 }
 
 export const thisHost = (layout: Layout): ResourceHost => ({
   cpus: availableParallelism(),
-  memory_bytes: totalmem(),
+  memoryBytes: totalmem(),
   cgroupProblem() {
     if (!layout.scope) return cgroupLimitsProblem(layout.cgroup);
     const delegation = inspectDelegation(layout.scope);
@@ -98,8 +98,8 @@ function enforcementProblem(spec: ClusterSpec, host: ResourceHost, name: Resourc
       : unenforceable(spec.nodeStorage?.reason ?? "the nodes have no disks of their own");
   }
   if (name === "cpu" && quantityMilliValue(amount) > host.cpus * 1000) return `the host has only ${host.cpus} CPUs`;
-  if (name === "memory" && quantityValue(amount) > host.memory_bytes) {
-    return `the host has only ${Math.floor(host.memory_bytes / 2 ** 20)}Mi of memory`;
+  if (name === "memory" && quantityValue(amount) > host.memoryBytes) {
+    return `the host has only ${Math.floor(host.memoryBytes / 2 ** 20)}Mi of memory`;
   }
   return unenforceable(host.cgroupProblem());
 }

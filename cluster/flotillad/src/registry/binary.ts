@@ -28,7 +28,7 @@ export async function unpackRegistry(directory: string, env?: Record<string, str
   const cwd = mkdtempSync(join(directory, ".download-"));
 
   try {
-    await run(["apt-get", "download", "-qq", NAME], { cwd, env, timeout_ms: DOWNLOAD_TIMEOUT_MS });
+    await run(["apt-get", "download", "-qq", NAME], { cwd, env, timeoutMs: DOWNLOAD_TIMEOUT_MS });
     await run(["sh", "-c", "dpkg-deb --extract ./*.deb files"], { cwd, env });
     renameSync(join(cwd, "files/usr/bin", NAME), join(directory, NAME));
   } finally {

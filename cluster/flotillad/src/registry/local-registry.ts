@@ -100,7 +100,7 @@ export class LocalRegistry {
     }
 
     this.process.start();
-    await retry(this.deps.clock, { timeout_ms: START_TIMEOUT_MS, interval_ms: 50 }, async () => {
+    await retry(this.deps.clock, { timeoutMs: START_TIMEOUT_MS, intervalMs: 50 }, async () => {
       if (!(await acceptsConnections(this.socket))) throw new Error(`the registry did not start; see ${this.process.spec.logFile}`);
     });
   }

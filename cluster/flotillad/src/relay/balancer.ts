@@ -17,7 +17,7 @@ const IN_USE_MS = 10_000;
 /**
  * Below this total rate, clients are only sending keepalives and lease renewals. No user waits for those, so they don't count as requests.
  */
-const IDLE_BYTES_PER_S = 3_000;
+const IDLE_BYTES_PER_SECOND = 3_000;
 const SAMPLE_INTERVAL_MS = 1_000;
 
 /**
@@ -28,13 +28,13 @@ const SAMPLE_INTERVAL_MS = 1_000;
 export class Balancer {
   private readonly open: Set<Socket>[];
   /** When a client last connected, or a sample last showed request traffic. */
-  private requested_ms = Number.NEGATIVE_INFINITY;
+  private requestedMs = Number.NEGATIVE_INFINITY;
   /** The backends whose last dial has failed, and when a waiting client may next dial them. */
-  private readonly nextRetry_ms = new Map<number, number>();
-  /** "booting" until a backend has accepted a connection. `since_ms` is when a client first found none that does. */
-  private api: { state: "booting" | "up" } | { state: "down"; since_ms: number } = { state: "booting" };
-  private sent_bytes = 0;
-  private sampled_ms = 0;
+  private readonly nextRetryMs = new Map<number, number>();
+  /** "booting" until a backend has accepted a connection. `sinceMs` is when a client first found none that does. */
+  private api: { state: "booting" | "up" } | { state: "down"; sinceMs: number } = { state: "booting" };
+  private sentBytes = 0;
+  private sampledMs = 0;
   /** Called for the first connection after an idle period. */
   onActive: () => void = () => {};
   private readonly backends: Backends;
@@ -53,26 +53,26 @@ export class Balancer {
    * watches, and never without connections.
    */
   get activity(): "requests" | "watches" | "none" {
-    const now_ms = this.clock.monotonic();
-    const elapsed_ms = now_ms - this.sampled_ms;
-    if (elapsed_ms >= SAMPLE_INTERVAL_MS) {
-      let sent_bytes = 0;
-      for (const sockets of this.open) for (const socket of sockets) sent_bytes += socket.bytesWritten;
-      if ((sent_bytes - this.sent_bytes) / elapsed_ms >= IDLE_BYTES_PER_S / 1000) this.requested_ms = now_ms;
-      this.sent_bytes = sent_bytes;
-      this.sampled_ms = now_ms;
+    const nowMs = this.clock.monotonic();
+    const elapsedMs = nowMs - this.sampledMs;
+    if (elapsedMs >= SAMPLE_INTERVAL_MS) {
+      let sentBytes = 0;
+      for (const sockets of this.open) for (const socket of sockets) sentBytes += socket.bytesWritten;
+      if ((sentBytes - this.sentBytes) / elapsedMs >= IDLE_BYTES_PER_SECOND / 1000) this.requestedMs = nowMs;
+      this.sentBytes = sentBytes;
+      this.sampledMs = nowMs;
     }
-    if (now_ms - this.requested_ms < IN_USE_MS) return "requests";
+    if (nowMs - this.requestedMs < IN_USE_MS) return "requests";
     return this.open.some((sockets) => sockets.size > 0) ? "watches" : "none";
   }
 
   async handle(client: Socket): Promise<void> {
     const first = this.activity !== "requests";
-    this.requested_ms = this.clock.monotonic();
+    this.requestedMs = this.clock.monotonic();
     if (first) this.onActive();
     client.on("error", () => client.destroy());
     client.pause();
-    const deadline_ms = this.clock.monotonic() + CONNECT_DEADLINE_MS;
+    const deadlineMs = this.clock.monotonic() + CONNECT_DEADLINE_MS;
     for (let isRetry = false; !client.destroyed; isRetry = true) {
       for (const index of this.backends.candidates()) {
         if (isRetry && !this.claimRetry(index)) continue;
@@ -84,21 +84,21 @@ export class Balancer {
         upstream.on("close", () => this.open[index]!.delete(upstream));
         return splice(client, upstream);
       }
-      const now_ms = this.clock.monotonic();
-      if (this.api.state === "up" && !isRetry) this.api = { state: "down", since_ms: now_ms };
-      const isLongOutage = this.api.state === "down" && now_ms - this.api.since_ms > LONG_OUTAGE_MS;
-      if (now_ms > deadline_ms || isLongOutage) return void client.destroy();
+      const nowMs = this.clock.monotonic();
+      if (this.api.state === "up" && !isRetry) this.api = { state: "down", sinceMs: nowMs };
+      const isLongOutage = this.api.state === "down" && nowMs - this.api.sinceMs > LONG_OUTAGE_MS;
+      if (nowMs > deadlineMs || isLongOutage) return void client.destroy();
       await sleep(this.clock, RETRY_INTERVAL_MS);
     }
   }
 
   /** While a cluster boots, a dozen clients wait. One attempt per interval tells all of them whether a backend is still down. */
   private claimRetry(index: number): boolean {
-    const due_ms = this.nextRetry_ms.get(index);
-    if (due_ms === undefined) return true;
-    const now_ms = this.clock.monotonic();
-    if (now_ms < due_ms) return false;
-    this.nextRetry_ms.set(index, now_ms + RETRY_INTERVAL_MS);
+    const dueMs = this.nextRetryMs.get(index);
+    if (dueMs === undefined) return true;
+    const nowMs = this.clock.monotonic();
+    if (nowMs < dueMs) return false;
+    this.nextRetryMs.set(index, nowMs + RETRY_INTERVAL_MS);
     return true;
   }
 
@@ -106,10 +106,10 @@ export class Balancer {
     const { host, port } = this.backends.get(index);
     try {
       const upstream = await dial(this.clock, host, port, DIAL_TIMEOUT_MS);
-      this.nextRetry_ms.delete(index);
+      this.nextRetryMs.delete(index);
       return upstream;
     } catch (error) {
-      if (!this.nextRetry_ms.has(index)) this.nextRetry_ms.set(index, 0);
+      if (!this.nextRetryMs.has(index)) this.nextRetryMs.set(index, 0);
       if (this.backends.report(index, "down")) this.log.warn("API server is down", { host, port, error: errorMessage(error) });
       return undefined;
     }

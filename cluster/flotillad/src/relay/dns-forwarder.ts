@@ -4,7 +4,7 @@ import { type Clock, dnsFailure, type Logger } from "@flotilla/base";
 import type { Backend } from "./backends.ts";
 
 /** Maximum number of queries in flight. Further ones are dropped, as with a full UDP buffer. */
-const PENDING_MAX = 256;
+const MAX_PENDING = 256;
 const TIMEOUT_MS = 6000;
 const HEADER_BYTES = 2;
 
@@ -17,7 +17,7 @@ export async function serveDnsForwarder(clock: Clock, log: Logger, listen: Backe
   let pending = 0;
   udp.on("message", (query, from) => {
     // A raw socket can send from port 0, but `send` throws for that destination port.
-    if (from.port === 0 || pending >= PENDING_MAX) return;
+    if (from.port === 0 || pending >= MAX_PENDING) return;
     pending++;
     exchange(clock, socketPath, query)
       .then(

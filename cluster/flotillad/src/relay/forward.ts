@@ -4,7 +4,7 @@ import { relayDatagrams, UDP_SCHEME } from "@flotilla/forwarding/udp-tunnel.ts";
 import { parseBackend } from "./backends.ts";
 import { dial, splice } from "./splice.ts";
 
-const LINE_BYTES_MAX = 256;
+const MAX_LINE_BYTES = 256;
 const DIAL_TIMEOUT_MS = 3000;
 
 /**
@@ -49,7 +49,7 @@ function readLine(client: Socket): Promise<string | undefined> {
           if (at + 1 < received.length) client.unshift(received.subarray(at + 1));
           return done(received.subarray(0, at).toString("utf8"));
         }
-        if (received.length > LINE_BYTES_MAX) return done();
+        if (received.length > MAX_LINE_BYTES) return done();
       }
     };
     client.on("readable", read);

@@ -11,9 +11,9 @@ const LONG_MS = 10_000;
 
 /**
  * Probes an API server once. Returns whether its connections were closed.
- * @param elapsed_ms how far the clock advances while it doesn't respond
+ * @param elapsedMs how far the clock advances while it doesn't respond
  */
-async function isCut(t: TestContext, port: number, elapsed_ms: number, other?: "ready" | "down"): Promise<boolean> {
+async function isCut(t: TestContext, port: number, elapsedMs: number, other?: "ready" | "down"): Promise<boolean> {
   const clock = new FakeClock();
   const host = "127.0.0.1";
   const backends = new Backends([{ host, port }, ...(other ? [{ host, port: 1 }] : [])]);
@@ -23,7 +23,7 @@ async function isCut(t: TestContext, port: number, elapsed_ms: number, other?: "
   const probe = new Probe(0, backends, balancer, clock, silentLogger);
   t.after(() => probe.stop());
   probe.start();
-  clock.advance(elapsed_ms);
+  clock.advance(elapsedMs);
   await eventually("the API server counts as down", () => backends.healthOf(0) === "down");
   return cut;
 }

@@ -61,8 +61,8 @@ export class Probe {
       if (this.backends.report(this.index, health === "ready" ? "ready" : "down")) {
         this.log.info("API server health changed", { host, port, health });
       }
-      const period_ms = PERIOD_MS[health === "ready" ? this.balancer.activity : "requests"];
-      this.timer = this.clock.setTimeout(() => this.start(), period_ms);
+      const periodMs = PERIOD_MS[health === "ready" ? this.balancer.activity : "requests"];
+      this.timer = this.clock.setTimeout(() => this.start(), periodMs);
     });
   }
 

@@ -16,11 +16,11 @@ export function splice(a: Socket, b: Socket): void {
   b.pipe(a);
 }
 
-/** Connects to an address. @throws Error if the connection isn't accepted within `timeout_ms` */
-export function dial(clock: Clock, host: string, port: number, timeout_ms: number): Promise<Socket> {
+/** Connects to an address. @throws Error if the connection isn't accepted within `timeoutMs` */
+export function dial(clock: Clock, host: string, port: number, timeoutMs: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, allowHalfOpen: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS });
-    const timer = clock.setTimeout(() => fail(new Error(`connect ${host}:${port}: no response in ${timeout_ms} ms`)), timeout_ms);
+    const timer = clock.setTimeout(() => fail(new Error(`connect ${host}:${port}: no response in ${timeoutMs} ms`)), timeoutMs);
     const fail = (error: Error) => {
       timer.cancel();
       socket.destroy();

@@ -5,7 +5,7 @@ const TTL_MS = 1000;
 /** Timeouts for the API: shorter if there is a stale result to fall back to. */
 const TIMEOUT_MS = 5000;
 const REFRESH_TIMEOUT_MS = 300;
-const KEYS_MAX = 500;
+const MAX_KEYS = 500;
 
 /**
  * Caches API lookups, and serves stale results on errors. A page with many assets then costs one request, and what was opened before stays
@@ -13,7 +13,7 @@ const KEYS_MAX = 500;
  */
 export class LookupCache {
   private readonly clock: Clock;
-  private readonly entries = new Map<string, { loaded_ms: number; result: Promise<unknown> }>();
+  private readonly entries = new Map<string, { loadedMs: number; result: Promise<unknown> }>();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -21,18 +21,18 @@ export class LookupCache {
 
   /** @param isFinal whether an error from `load` is authoritative (such as NotFound), so that the stale result must not be used */
   get<T>(key: string, load: (signal: AbortSignal) => Promise<T>, isFinal: (error: unknown) => boolean = () => false): Promise<T> {
-    const now_ms = this.clock.monotonic();
+    const nowMs = this.clock.monotonic();
     const before = this.entries.get(key);
     // A key always maps to the same lookup, and so to the same type.
-    if (before && now_ms - before.loaded_ms < TTL_MS) return before.result as Promise<T>;
+    if (before && nowMs - before.loadedMs < TTL_MS) return before.result as Promise<T>;
     const result = withTimeout(this.clock, before ? REFRESH_TIMEOUT_MS : TIMEOUT_MS, load).catch((error) => {
       if (before && !isFinal(error)) return before.result as Promise<T>;
       if (this.entries.get(key)?.result === result) this.entries.delete(key);
       throw error;
     });
     this.entries.delete(key); // so that the oldest keys come first
-    this.entries.set(key, { loaded_ms: now_ms, result });
-    if (this.entries.size > KEYS_MAX) deleteOldest(this.entries);
+    this.entries.set(key, { loadedMs: nowMs, result });
+    if (this.entries.size > MAX_KEYS) deleteOldest(this.entries);
     return result;
   }
 }

@@ -9,7 +9,7 @@ export interface LocalResponse {
   body: string;
 }
 
-const RETRY_S = 2;
+const RETRY_SECONDS = 2;
 const STYLE = `
 :root { color-scheme: light dark }
 body { font: 1rem/1.5 system-ui, sans-serif; max-width: 44rem; margin: 12vh auto; padding: 0 1.5rem }
@@ -23,7 +23,7 @@ export function errorResponse(
   { code, message, suggestions, isTransient }: ProxyError,
   request: Pick<IncomingMessage, "headers">,
 ): LocalResponse {
-  const retry: Record<string, string> = isTransient ? { "retry-after": String(RETRY_S) } : {};
+  const retry: Record<string, string> = isTransient ? { "retry-after": String(RETRY_SECONDS) } : {};
   if (!wantsHtml(request)) return plain(code, [message, ...suggestions.map((command) => `  ${command}`)].join("\n"), retry);
   const commands = suggestions.length > 0 ? `<p>Next steps:</p><pre>${suggestions.map(escapeHtml).join("\n")}</pre>` : "";
   const reloadNotice = isTransient ? "<p><small>This page reloads every two seconds.</small></p>" : "";
@@ -31,7 +31,7 @@ export function errorResponse(
     code,
     message,
     `<h1>${escapeHtml(message)}</h1>${commands}${reloadNotice}`,
-    isTransient ? { ...retry, refresh: String(RETRY_S) } : retry,
+    isTransient ? { ...retry, refresh: String(RETRY_SECONDS) } : retry,
   );
 }
 

@@ -32,7 +32,7 @@ const app = http.createServer(async (request, response) => {
   response.end(JSON.stringify({ method: request.method, url: request.url, host, connection, sameOrigin, size }));
 });
 new WebSocketServer({ server: app }).on("connection", (socket) => socket.on("message", (data) => socket.send(`echo ${data}`)));
-const env = { now_ms: Date.now(), random: seededRandom(1) };
+const env = { nowMs: Date.now(), random: seededRandom(1) };
 const pair = issue(createCa("ca", env), { subject: { commonName: "secure" }, usages: ["server"] }, env);
 const secure = https.createServer(pair, (request, response) => response.end(`secure ${request.headers.host}`));
 const database = net.createServer((socket) =>

@@ -21,18 +21,18 @@ import { loadCas } from "../certificates/index.ts";
 import { DESCRIPTION, MANIFEST } from "./archive/format.ts";
 import { clonedKeys } from "./cloned-keys.ts";
 import type { SnapshotDeps } from "./deps.ts";
-import { ETCD_BYTES_MAX } from "./etcd.ts";
+import { MAX_ETCD_BYTES } from "./etcd.ts";
 import { type ExportFile, parseExportFile } from "./export-file.ts";
 import { clusterHostAccess } from "./host-access.ts";
 import { requireReadable } from "./objects.ts";
 import { runUnpack, runVerify } from "./run-archive.ts";
-import { usableSpace_bytes } from "./space.ts";
+import { usableSpaceBytes } from "./space.ts";
 import { type Snapshot, snapshotPaths } from "./store.ts";
 
-const ENTRIES_MAX = 1_000_000;
-const REASONS_MAX = 20;
+const MAX_ENTRIES = 1_000_000;
+const MAX_REASONS = 20;
 const NODE_ADDRESS = /\b(\d{1,3}(\.\d{1,3}){3}|fd00(:\d{0,3}){3,7})\b/g;
-const CONFIG_FILE_BYTES_MAX = 2 ** 20;
+const MAX_CONFIG_FILE_BYTES = 2 ** 20;
 
 export interface CloneSource {
   /** The exported file. */
@@ -71,7 +71,7 @@ export async function importSnapshot(
       const { directory } = store.paths(exported.name);
       throw new UsageError(`${directory} is a snapshot of an earlier cluster; move it away, or give the clone another --name`);
     }
-    const { ca } = loadCas(layout, { now_ms: clock.now(), random });
+    const { ca } = loadCas(layout, { nowMs: clock.now(), random });
     const reasons = allowHostAccess ? [] : [...clusterHostAccess(file), ...fileAccess];
     if (reasons.length > 0) throw new UsageError(hostAccessMessage(path, reasons));
     const planned = await plan(cloneRequest(requested, parseClusterFile(exported.cluster, "/"), deps.driver.kind === "containers"));
@@ -90,7 +90,7 @@ export async function importSnapshot(
         relocateConfigFiles(paths.node(name), relocator(exported, spec, layout.state));
       }
       const registered = exported.images.map((image, index) => ({ image: { ...image, rootfs: paths.image(index) }, isCopied: true }));
-      return { created_ms: exported.created_ms, spec, down: [], chaos, images: { registered, pulled: [], docker: {} } };
+      return { createdMs: exported.createdMs, spec, down: [], chaos, images: { registered, pulled: [], docker: {} } };
     });
   } finally {
     await removeTree(unpacked.directory);
@@ -101,7 +101,7 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
   const paths = snapshotPaths(target);
   mkdirSync(target, { recursive: true, mode: 0o700 });
   // The nodes get a second copy, and base64 makes etcd's keys a third larger.
-  const limits = { bytes_max: Math.max(0, usableSpace_bytes(target) / 2), entries_max: ENTRIES_MAX, keys_bytes_max: 1.5 * ETCD_BYTES_MAX };
+  const limits = { maxBytes: Math.max(0, usableSpaceBytes(target) / 2), maxEntries: MAX_ENTRIES, maxKeysBytes: 1.5 * MAX_ETCD_BYTES };
   const { nodeFiles } = await runUnpack(install, { input, target, ...limits }, canceled);
   const { damage } = await runVerify(install, { directory: target, coversAttributes: false }, canceled);
   if (damage) throw new Error(`it is damaged: ${damage}`);
@@ -145,8 +145,8 @@ function denyHostAccess(spec: ClusterSpec): ClusterSpec {
 const printable = (text: string): string => text.replaceAll(/[^\P{Cc}\n]/gu, "?");
 
 function hostAccessMessage(path: string, reasons: readonly string[]): string {
-  const more = reasons.length > REASONS_MAX ? [`and ${reasons.length - REASONS_MAX} more`] : [];
-  const lines = [...reasons.slice(0, REASONS_MAX), ...more].map((reason) => `  ${printable(reason).replaceAll("\n", "?").slice(0, 300)}\n`);
+  const more = reasons.length > MAX_REASONS ? [`and ${reasons.length - MAX_REASONS} more`] : [];
+  const lines = [...reasons.slice(0, MAX_REASONS), ...more].map((reason) => `  ${printable(reason).replaceAll("\n", "?").slice(0, 300)}\n`);
   return `${path} asks for access to this host:\n${lines.join("")}If you trust it, add --allow-host-access`;
 }
 
@@ -196,6 +196,6 @@ function relocateConfigFiles(root: string, relocate: (text: string) => string): 
   const names = unlessErrorCode(["ENOENT"], () => readdirSync(manifests)) ?? [];
   for (const file of [...names.map((name) => join(manifests, name)), join(kubelet, "config.yaml")]) {
     const stats = lstatSync(file, { throwIfNoEntry: false });
-    if (stats?.isFile() && stats.size <= CONFIG_FILE_BYTES_MAX) writeFileSync(file, relocate(readFileSync(file, "utf8")));
+    if (stats?.isFile() && stats.size <= MAX_CONFIG_FILE_BYTES) writeFileSync(file, relocate(readFileSync(file, "utf8")));
   }
 }

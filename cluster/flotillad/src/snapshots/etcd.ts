@@ -11,7 +11,7 @@ import { etcdDataDirectory } from "./node-files.ts";
 import { TIED_TO_PARENT } from "./owner.ts";
 
 /** flotillad has all keys in memory, several times. */
-export const ETCD_BYTES_MAX = 256 * 2 ** 20;
+export const MAX_ETCD_BYTES = 256 * 2 ** 20;
 const PAGE_KEYS = 500;
 const READ_TIMEOUT_MS = 30_000;
 const STATUS_TIMEOUT_MS = 1000;
@@ -19,17 +19,16 @@ const NUL = Buffer.of(0);
 
 /** Reads all keys at one revision, which has every write that etcd has acknowledged. @throws RpcError, or UsageError */
 export async function readKeys(member: Pick<Channel, "call">, signal: AbortSignal): Promise<KeyLine[]> {
-  const options = { timeout_ms: READ_TIMEOUT_MS, signal };
+  const options = { timeoutMs: READ_TIMEOUT_MS, signal };
   if ((await member.call(AuthService.authStatus, {}, options)).enabled)
     throw new UsageError("snapshots don't support etcd's authentication");
   const all: KeyValue[] = [];
-  let size_bytes = 0;
+  let sizeBytes = 0;
   for (let key: Buffer = NUL, revision = 0, more = true; more; ) {
     const page = await member.call(KVService.range, RangeRequest.create({ key, rangeEnd: NUL, limit: PAGE_KEYS, revision }), options);
     all.push(...page.kvs);
-    for (const each of page.kvs) size_bytes += each.key.length + each.value.length;
-    if (size_bytes > ETCD_BYTES_MAX)
-      throw new UsageError(`etcd has more than ${siBytes(ETCD_BYTES_MAX)}, which is the limit for snapshots`);
+    for (const each of page.kvs) sizeBytes += each.key.length + each.value.length;
+    if (sizeBytes > MAX_ETCD_BYTES) throw new UsageError(`etcd has more than ${siBytes(MAX_ETCD_BYTES)}, which is the limit for snapshots`);
     revision ||= page.header?.revision ?? 0;
     key = Buffer.concat([page.kvs.at(-1)?.key ?? key, NUL]);
     more = page.more;
@@ -39,13 +38,13 @@ export async function readKeys(member: Pick<Channel, "call">, signal: AbortSigna
     // A lease that has just expired has the TTL -1.
     if (!ttls.has(ID)) ttls.set(ID, Math.max(1, (await member.call(LeaseService.leaseTimeToLive, { ID, keys: false }, options)).TTL));
   }
-  return all.map((each) => ({ ...each, ttl_s: ttls.get(each.lease) ?? 0 }));
+  return all.map((each) => ({ ...each, ttlSeconds: ttls.get(each.lease) ?? 0 }));
 }
 
 /** Resolves to the highest revision of the members that respond, or to 0. A broken etcd is a good reason for a restore. */
 export async function highestRevision(members: readonly Promise<Pick<Channel, "call">>[]): Promise<number> {
   const replies = await Promise.allSettled(
-    members.map(async (member) => (await member).call(MaintenanceService.status, {}, { timeout_ms: STATUS_TIMEOUT_MS })),
+    members.map(async (member) => (await member).call(MaintenanceService.status, {}, { timeoutMs: STATUS_TIMEOUT_MS })),
   );
   return Math.max(0, ...replies.map((reply) => (reply.status === "fulfilled" && reply.value.header?.revision) || 0));
 }

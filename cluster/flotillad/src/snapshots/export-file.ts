@@ -21,7 +21,7 @@ export interface ExportFile {
   apiVersion: "flotilla.dev/v1alpha1";
   kind: "Snapshot";
   name: string;
-  created_ms: number;
+  createdMs: number;
   /** The text of a cluster file. */
   cluster: string;
   chaos: boolean;
@@ -38,7 +38,7 @@ const SCHEMA = required({
   apiVersion: choice("flotilla.dev/v1alpha1"),
   kind: choice("Snapshot"),
   name: { type: "string", pattern: SNAPSHOT_NAME.source },
-  created_ms: { type: "integer", minimum: 0, maximum: 1e13 },
+  createdMs: { type: "integer", minimum: 0, maximum: 1e13 },
   cluster: text,
   chaos: { type: "boolean" },
   origin: required({

@@ -15,7 +15,7 @@ import { withDiskSpaceGuard } from "./space.ts";
 /** Writes a snapshot to a new file. It appears when it is complete. @throws UsageError */
 export async function exportSnapshot(deps: SnapshotDeps, name: string, file: string, steps: Steps, canceled: AbortSignal): Promise<void> {
   const { clock, layout, install, store } = deps;
-  const { created_ms, spec, chaos, images } = store.get(name);
+  const { createdMs, spec, chaos, images } = store.get(name);
   const paths = store.paths(name);
   if (spec.runtime === "docker") {
     throw new UsageError("Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process");
@@ -38,7 +38,7 @@ export async function exportSnapshot(deps: SnapshotDeps, name: string, file: str
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Snapshot",
     name,
-    created_ms,
+    createdMs,
     cluster: clusterFileOf(spec),
     chaos,
     origin: { state: layout.state, nodes: spec.nodes.map(({ name, address }) => ({ name, address })) },

@@ -12,7 +12,7 @@ import { externalVolumes, volumeImages } from "./volumes.ts";
 function key(path: string, object: object | string = {}, createRevision = 1, modRevision = createRevision): KeyLine {
   const withName = (fields: { metadata?: object }) => ({ ...fields, metadata: { name: path.split("/").at(-1), ...fields.metadata } });
   const value = Buffer.from(typeof object === "string" ? object : JSON.stringify(withName(object)));
-  return { key: Buffer.from(`/registry/${path}`), value, createRevision, modRevision, version: 1, lease: "0", ttl_s: 0 };
+  return { key: Buffer.from(`/registry/${path}`), value, createRevision, modRevision, version: 1, lease: "0", ttlSeconds: 0 };
 }
 const pod = (spec: object, container: object = {}) => ({ spec: { containers: [{ image: "app:1", ...container }], ...spec } });
 const volume = (path: string, more: object = {}) => ({

@@ -47,13 +47,13 @@ export function requireReadable(keys: readonly KeyLine[]): void {
 }
 
 /** Pod specs of custom resources are rarely deeper than 6 levels. */
-const DEPTH_MAX = 16;
+const MAX_DEPTH = 16;
 
 const CONTAINER_FIELDS = ["containers", "initContainers", "ephemeralContainers"];
 
 /** Returns what looks like a pod spec in an object of any kind. It hasn't been validated, so one may be a decoy around another. */
 export function podSpecsIn(value: unknown, depth = 0): PodSpec[] {
-  if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return [];
+  if (typeof value !== "object" || value === null || depth > MAX_DEPTH) return [];
   const nested = Object.values(value).flatMap((child) => podSpecsIn(child, depth + 1));
   const isPodSpec = isRecord(value) && CONTAINER_FIELDS.some((field) => Array.isArray(value[field]));
   return isPodSpec ? [value as PodSpec, ...nested] : nested;

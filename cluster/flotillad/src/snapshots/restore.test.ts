@@ -41,7 +41,7 @@ async function setUp(t: TestContext) {
     fs.mkdirSync(volume, { recursive: true });
     fs.writeFileSync(join(volume, "file"), "precious");
     fs.writeFileSync(paths.keys, "");
-    return { created_ms: 0, spec, down: [], chaos: false, images: { registered: [], pulled: [], docker: {} } };
+    return { createdMs: 0, spec, down: [], chaos: false, images: { registered: [], pulled: [], docker: {} } };
   });
 
   const events: string[] = [];

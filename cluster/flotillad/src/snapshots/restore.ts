@@ -86,7 +86,7 @@ export class Restore {
     if (this.hasContainers && missing.length > 0) {
       throw new UsageError(`the snapshot also has ${missing.join(", ")}; add the containers first: docker compose up -d --scale worker=N`);
     }
-    requireSpace(deps.layout.state, snapshot.size_bytes);
+    requireSpace(deps.layout.state, snapshot.sizeBytes);
     await steps.step("stage", `Copying snapshot "${snapshot.name}" to the nodes`, async () => {
       await cluster.provision();
       const live = await highestRevision(controlPlanesOf(cluster.spec).map(({ name }) => deps.etcdClient(name)));
@@ -174,13 +174,13 @@ export class Restore {
     if (hasNewNodes) await cluster.provision();
   }
 
-  private async stageNodes(nodes: readonly NodeHandle[], after_revision: number, canceled: AbortSignal): Promise<void> {
+  private async stageNodes(nodes: readonly NodeHandle[], afterRevision: number, canceled: AbortSignal): Promise<void> {
     if (nodes.length === 0) return;
     const { clock, install, layout, store } = this.deps;
     const { snapshot } = this;
     const keysFile = join(layout.run, "restored-keys.jsonl");
     try {
-      writeFileSync(keysFile, formatKeyLines(restoredKeys(this.keys, after_revision, clock.now())), { mode: 0o600 });
+      writeFileSync(keysFile, formatKeyLines(restoredKeys(this.keys, afterRevision, clock.now())), { mode: 0o600 });
       await onAllNodes(nodes, canceled, async (handle, signal) => {
         const node = snapshot.spec.nodes.find(({ name }) => name === handle.name) ?? handle.context.node;
         const source = store.paths(snapshot.name).node(node.name);

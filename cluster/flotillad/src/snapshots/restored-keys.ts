@@ -9,23 +9,23 @@ const READY_CONDITIONS = ["Ready", "ContainersReady"];
 
 /**
  * Returns the keys with which etcd starts after a restore. Pure.
- * @param after_revision all keys get later revisions than this, in their old order. So no object's resourceVersion goes back
+ * @param afterRevision all keys get later revisions than this, in their old order. So no object's resourceVersion goes back
  */
-export function restoredKeys(saved: readonly KeyLine[], after_revision: number, now_ms: number): KeyLine[] {
+export function restoredKeys(saved: readonly KeyLine[], afterRevision: number, nowMs: number): KeyLine[] {
   const current = saved.filter((line) => !STALE_LEASE.test(pathOf(line)));
-  const keys = editObjects<Pod>(current, "pods/", (pod) => markNotReady(pod, now_ms));
+  const keys = editObjects<Pod>(current, "pods/", (pod) => markNotReady(pod, nowMs));
   const revisions = [...new Set(keys.flatMap(({ createRevision, modRevision }) => [createRevision, modRevision]))].sort((a, b) => a - b);
   const ranks = new Map(revisions.map((revision, rank) => [revision, rank + 1]));
-  const renumber = (revision: number) => after_revision + (ranks.get(revision) ?? 0);
+  const renumber = (revision: number) => afterRevision + (ranks.get(revision) ?? 0);
   return keys.map((line) => ({ ...line, createRevision: renumber(line.createRevision), modRevision: renumber(line.modRevision) }));
 }
 
 /** No container runs after a restore. The node lifecycle controller does the same with the pods of a node that is down. */
-function markNotReady({ status }: Pod, now_ms: number): void {
+function markNotReady({ status }: Pod, nowMs: number): void {
   for (const condition of status?.conditions ?? []) {
     if (!READY_CONDITIONS.includes(condition.type) || condition.status !== "True") continue;
     condition.status = "False";
-    condition.lastTransitionTime = rfc3339(now_ms);
+    condition.lastTransitionTime = rfc3339(nowMs);
   }
 }
 

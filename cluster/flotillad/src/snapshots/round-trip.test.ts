@@ -148,7 +148,7 @@ async function checkRoundTrip(dir: string, tree: readonly Entry[], hasImage: boo
   assert.deepEqual(await packArchive({ output: at("archive"), description: "{}", keys: at("keys"), trees }), { omitted: [] });
 
   fs.mkdirSync(at("imported"));
-  await unpackArchive({ input: at("archive"), target: at("imported"), bytes_max: 2 ** 30, entries_max: 1000, keys_bytes_max: 0 });
+  await unpackArchive({ input: at("archive"), target: at("imported"), maxBytes: 2 ** 30, maxEntries: 1000, maxKeysBytes: 0 });
   assert.deepEqual(await verifyManifest({ directory: at("imported"), coversAttributes: false }), {});
 
   const volumes = hasImage ? [{ directory: VOLUME, sizeBytes: 2 ** 24 }] : [];

@@ -52,8 +52,8 @@ export async function saveSnapshot(
     return completeSnapshot(deps, cluster, keys, paths);
   };
 
-  const { size_bytes } = await store.add(request.name, write, canceled);
-  steps.info(`Saved snapshot "${request.name}" (${siBytes(size_bytes)})`);
+  const { sizeBytes } = await store.add(request.name, write, canceled);
+  steps.info(`Saved snapshot "${request.name}" (${siBytes(sizeBytes)})`);
 }
 
 /**
@@ -89,16 +89,16 @@ export async function saveUndoSnapshot(
 /** Adds etcd's keys and the images to a snapshot that has the nodes' files, and describes it. */
 async function completeSnapshot(deps: SnapshotDeps, cluster: Cluster, keys: KeyLine[], paths: SnapshotPaths, moreImages: string[] = []) {
   const { spec, down, chaos = false } = structuredClone(cluster.state);
-  const created_ms = deps.clock.now();
+  const createdMs = deps.clock.now();
 
   writeFileSync(paths.keys, formatKeyLines(keys));
   const images = await saveImages(imageDeps(deps, cluster), [...imageNames(keys), ...moreImages], paths);
-  return { created_ms, spec, down, chaos, images };
+  return { createdMs, spec, down, chaos, images };
 }
 
 /** On a busy host, members may miss the short timeout of one attempt. */
 const findLeader = (clock: Clock, cluster: Cluster): Promise<string> =>
-  retry(clock, { timeout_ms: 10_000, interval_ms: 200 }, async () => {
+  retry(clock, { timeoutMs: 10_000, intervalMs: 200 }, async () => {
     const [node] = (await cluster.leader("etcd"))?.split("_") ?? [];
     if (!node) throw new UsageError("etcd has no leader; see: flotilla status");
     return node;

@@ -61,7 +61,7 @@ test("an import keeps the snapshots in a state directory that has lost its clust
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Snapshot",
     name: "base",
-    created_ms: 0,
+    createdMs: 0,
     cluster: `${HEADER}nodes: [{role: control-plane}]`,
     chaos: false,
     origin: { state: "/old", nodes: [] },
@@ -127,7 +127,7 @@ test("etcd's data directory follows the volume in an edited manifest", (t) => {
 test("an export leaves out all that Flotilla writes to a node, unless it was edited", (t) => {
   const spec = specOf(`${HEADER}nodes: [{role: control-plane}]`);
   const layout = clusterLayout(scratch(t)).node("cp1");
-  const env = { now_ms: 0, random: systemRandom };
+  const env = { nowMs: 0, random: systemRandom };
   const options = { spec, layout, installDirs: [], cas: createClusterCas(env), env, cloudToken: "", kubeletConfig: "{}", restore: false };
   for (const node of spec.nodes) prepareNode({ ...options, node });
   writeFileSync(join(layout.manifests, "etcd.yaml"), "edited");

@@ -3,19 +3,19 @@ import { type Clock, siBytes } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 
 /** A node's disk fails if the host's is full, so snapshots leave this much free, or a twentieth of a small disk. */
-const RESERVED_BYTES_MAX = 512 * 2 ** 20;
+const MAX_RESERVED_BYTES = 512 * 2 ** 20;
 const POLL_INTERVAL_MS = 25;
 
 /** Returns how much may be written to the file system that has this path. It is negative if the reserve is in use. */
-export function usableSpace_bytes(path: string): number {
+export function usableSpaceBytes(path: string): number {
   const { bavail, blocks, bsize } = statfsSync(path);
-  return bavail * bsize - Math.min(RESERVED_BYTES_MAX, (blocks * bsize) / 20);
+  return bavail * bsize - Math.min(MAX_RESERVED_BYTES, (blocks * bsize) / 20);
 }
 
 /** @throws UsageError */
-export function requireSpace(path: string, size_bytes: number): void {
-  const missing_bytes = size_bytes - usableSpace_bytes(path);
-  if (missing_bytes > 0) throw new UsageError(`the disk with ${path} is too full: free up ${siBytes(Math.ceil(missing_bytes))}`);
+export function requireSpace(path: string, sizeBytes: number): void {
+  const missingBytes = sizeBytes - usableSpaceBytes(path);
+  if (missingBytes > 0) throw new UsageError(`the disk with ${path} is too full: free up ${siBytes(Math.ceil(missingBytes))}`);
 }
 
 /** Runs `task` with a signal that also aborts when the disk with `path` is about to be full. */
@@ -27,7 +27,7 @@ export async function withDiskSpaceGuard<T>(
 ): Promise<T> {
   const full = new AbortController();
   const check = () => {
-    if (usableSpace_bytes(path) < 0) full.abort(new UsageError(`the disk with ${path} is too full`));
+    if (usableSpaceBytes(path) < 0) full.abort(new UsageError(`the disk with ${path} is too full`));
   };
   check();
   const timer = clock.setInterval(check, POLL_INTERVAL_MS);

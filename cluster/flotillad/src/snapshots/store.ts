@@ -25,8 +25,8 @@ export interface SnapshotImages {
 /** The contents of a snapshot's snapshot.json, which also has their checksum. */
 export interface Snapshot {
   name: string;
-  created_ms: number;
-  size_bytes: number;
+  createdMs: number;
+  sizeBytes: number;
   /** As in `ClusterState`. */
   spec: ClusterSpec;
   down: string[];
@@ -102,7 +102,7 @@ export class SnapshotStore {
       }
     }
 
-    return { snapshots: snapshots.sort((a, b) => a.created_ms - b.created_ms), damaged };
+    return { snapshots: snapshots.sort((a, b) => a.createdMs - b.createdMs), damaged };
   }
 
   has(name: string): boolean {
@@ -150,7 +150,7 @@ export class SnapshotStore {
    */
   async add(
     name: string,
-    write: (paths: SnapshotPaths) => Promise<Omit<Snapshot, "name" | "size_bytes">>,
+    write: (paths: SnapshotPaths) => Promise<Omit<Snapshot, "name" | "sizeBytes">>,
     canceled?: AbortSignal,
   ): Promise<Snapshot> {
     const paths = this.paths(name);
@@ -162,7 +162,7 @@ export class SnapshotStore {
       const contents = await write(paths);
       const [usage] = await Promise.all([runAsOwner(["du", "-s", "-B1", directory]), run(["sync", "--file-system", directory])]);
       await runChecksum(this.install, { directory, coversAttributes: true }, canceled);
-      const snapshot = { name, size_bytes: Number.parseInt(usage, 10), ...contents };
+      const snapshot = { name, sizeBytes: Number.parseInt(usage, 10), ...contents };
       replaceFile(join(directory, SUMMARY), `${JSON.stringify({ ...snapshot, checksum: checksumSummary(snapshot) }, null, 2)}\n`);
       return snapshot;
     } catch (error) {

@@ -9,7 +9,7 @@ const pod = { metadata, spec: { containers } };
 function validate(resource: string, object: object | string): void {
   const key = Buffer.from(`/registry/${resource}/default/a`);
   const value = Buffer.from(typeof object === "string" ? object : JSON.stringify(object));
-  validateObjects([{ key, value, createRevision: 1, modRevision: 1, version: 1, lease: "0", ttl_s: 0 }]);
+  validateObjects([{ key, value, createRevision: 1, modRevision: 1, version: 1, lease: "0", ttlSeconds: 0 }]);
 }
 
 test("what an API server stores is accepted", () => {

@@ -18,7 +18,7 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const MAX_MESSAGE_LENGTH = 1000;
 /** A stored object of these may break the rules for new ones. A pod gets ephemeral containers, for example. */
 const VALIDATED_AS_UPDATES = ["pods", "customresourcedefinitions", "ingresses"];
-const CONTEXT: WriteContext = { now_ms: 0, namespace: "", newUid: () => "", randomSuffix: () => "" };
+const CONTEXT: WriteContext = { nowMs: 0, namespace: "", newUid: () => "", randomSuffix: () => "" };
 
 /**
  * Checks that the API server could have stored each object. Of custom resources only the metadata is checked, since their schemas may have

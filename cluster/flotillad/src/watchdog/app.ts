@@ -11,7 +11,7 @@ export interface WatchdogConfig {
   logFile: string;
 }
 
-const RETRY = { initial_ms: 100, max_ms: 5000 };
+const RETRY = { initialMs: 100, maxMs: 5000 };
 
 /**
  * Restarts flotillad whenever it exits. flotillad does the same for the watchdog, so both are only gone if they are killed at the same

@@ -52,8 +52,8 @@ test("a fault is reinjected when its target restarts, and keeps its count", asyn
 test("if the agent crashes, a new one takes over", async () => {
   const { clock, target, fault } = setup(`read -r task; echo '{"id":"x","hits":1,"text":"hit"}'`);
   await fault.apply();
-  const deadline_ms = systemClock.monotonic() + 180_000;
-  while (target.starts < 2 && systemClock.monotonic() < deadline_ms) {
+  const deadlineMs = systemClock.monotonic() + 180_000;
+  while (target.starts < 2 && systemClock.monotonic() < deadlineMs) {
     await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 10));
     clock.advance(1000);
     await fault.apply();

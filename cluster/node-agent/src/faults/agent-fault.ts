@@ -26,10 +26,10 @@ export class AgentFault implements InjectedFault {
   private readonly find: () => Promise<AgentPlan>;
   private readonly deps: AgentFaultDeps;
   private running: { identity: string; fault: RunningFault } | undefined;
-  private polled_ms = Number.NEGATIVE_INFINITY;
+  private polledMs = Number.NEGATIVE_INFINITY;
   /** How often the fault took effect before it was last reinjected. */
   private hitsBefore = 0;
-  since_ms: number | undefined;
+  sinceMs: number | undefined;
 
   /** @param find resolves the targets, and throws UsageError if there are none */
   constructor(id: string, find: () => Promise<AgentPlan>, deps: AgentFaultDeps) {
@@ -40,13 +40,13 @@ export class AgentFault implements InjectedFault {
 
   async apply(): Promise<void> {
     const { clock, agent } = this.deps;
-    if (clock.monotonic() - this.polled_ms < POLL_INTERVAL_MS) return;
-    this.polled_ms = clock.monotonic();
+    if (clock.monotonic() - this.polledMs < POLL_INTERVAL_MS) return;
+    this.polledMs = clock.monotonic();
     const { identity, task } = await this.find();
     if (this.running?.fault.isStopped === false && this.running.identity === identity) return;
     await this.heal();
     this.running = { identity, fault: await agent.inject({ id: this.id, kind: await task() }) };
-    this.since_ms ??= clock.now();
+    this.sinceMs ??= clock.now();
   }
 
   async effect(): Promise<Effect> {

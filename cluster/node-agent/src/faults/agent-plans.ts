@@ -17,7 +17,7 @@ import { deviceTo, findVethPair, NODE_NETWORK } from "./veth-pairs.ts";
 
 const DNS_PORT = 53;
 
-const identify = (processes: readonly ProcessId[]): string => processes.map(({ pid, start_ticks }) => `${pid}/${start_ticks}`).join(" ");
+const identify = (processes: readonly ProcessId[]): string => processes.map(({ pid, startTicks }) => `${pid}/${startTicks}`).join(" ");
 
 /**
  * Tasks identify network namespaces by pid. If the process has exited and its pid is reused, the rules could land in the wrong namespace.
@@ -90,7 +90,7 @@ export async function planStress(node: Node, fault: StressFault, components: rea
 
 export async function planClock(node: Node, fault: ClockFault, components: readonly string[]): Promise<AgentPlan> {
   const mains = (await containersOf(node, fault, components)).map(({ main }) => main);
-  const value = { processes: mains.map(({ pid, start_ticks }) => ({ pid, startTicks: start_ticks })), offsetMs: fault.offsetMs };
+  const value = { processes: mains.map(({ pid, startTicks }) => ({ pid, startTicks })), offsetMs: fault.offsetMs };
   return { identity: identify(mains), task: async () => ({ $case: "clock", value }) };
 }
 

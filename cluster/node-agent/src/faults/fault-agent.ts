@@ -66,10 +66,10 @@ export class FaultAgent {
   }
 
   /** Sends a task, and kills the agent on timeout. */
-  private async send(task: AgentTask, timeout_ms: number, done: Promise<void>): Promise<void> {
+  private async send(task: AgentTask, timeoutMs: number, done: Promise<void>): Promise<void> {
     const agent = this.start();
     agent.stdin!.write(`${JSON.stringify(task)}\n`);
-    const timeout = this.deps.clock.setTimeout(() => agent.kill("SIGKILL"), timeout_ms);
+    const timeout = this.deps.clock.setTimeout(() => agent.kill("SIGKILL"), timeoutMs);
     await done.finally(() => timeout.cancel());
   }
 

@@ -36,7 +36,7 @@ export class LocalFaults implements FaultHost {
       entry.lease?.cancel();
       entry.lease = this.deps.clock.setTimeout(() => this.expire(fault), NODE_FAULT_LEASE_MS);
       await entry.injected.apply();
-      return { sinceMs: Math.round(entry.injected.since_ms ?? 0) };
+      return { sinceMs: Math.round(entry.injected.sinceMs ?? 0) };
     });
   }
 

@@ -65,13 +65,13 @@ async function containerFault(node: Node, clock: Clock, id: string, fault: Conta
     return found.flatMap((container) => processes(container).map((id) => ({ name: `container ${container.name}`, id })));
   };
   let last = await listProcesses();
-  let listed_ms = clock.monotonic();
+  let listedMs = clock.monotonic();
   // Another fault may already keep the containers stopped, and this one may overlap with it.
   if (last.length === 0 && !fault.keepStopped) throw new UsageError(`no container of the pod runs on ${fault.node}`);
   const recent = async () => {
-    if (clock.monotonic() - listed_ms > CONTAINER_CACHE_MS) {
+    if (clock.monotonic() - listedMs > CONTAINER_CACHE_MS) {
       last = await listProcesses();
-      listed_ms = clock.monotonic();
+      listedMs = clock.monotonic();
     }
     return last;
   };

@@ -39,7 +39,7 @@ export class PacketLoss implements InjectedFault {
   private readonly network: HostNetwork;
   private readonly clock: Clock;
   private rules: string | undefined;
-  since_ms: number | undefined;
+  sinceMs: number | undefined;
 
   constructor(id: string, fault: LossFault, network: HostNetwork, clock: Clock) {
     this.id = id;
@@ -55,7 +55,7 @@ export class PacketLoss implements InjectedFault {
     if (!rules || rules === this.rules) return;
     await this.nft(["-f", "-"], rules);
     this.rules = rules;
-    this.since_ms ??= this.clock.now();
+    this.sinceMs ??= this.clock.now();
   }
 
   async effect(): Promise<Effect> {

@@ -11,8 +11,8 @@ test("a kill counts even if the process exits only after the wait for it", async
   const child = spawn("sleep", ["600"]);
   t.after(() => child.kill("SIGKILL"));
   const id = readStat(child.pid ?? 0) ?? assert.fail();
-  let now_ms = 0;
-  const hurried = { ...systemClock, monotonic: () => (now_ms += 60_000) };
+  let nowMs = 0;
+  const hurried = { ...systemClock, monotonic: () => (nowMs += 60_000) };
   const fault = new ProcessesFault(async () => [{ name: "db", id }], ProcessFault_State.DOWN, hurried);
   const exited = once(child, "exit");
   await fault.apply();

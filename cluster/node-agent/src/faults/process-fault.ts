@@ -20,7 +20,7 @@ export class ProcessesFault implements InjectedFault {
   /** The processes that were signaled, by pid. */
   private readonly signaled = new Map<number, NamedProcess>();
   private wasApplied = false;
-  since_ms: number | undefined;
+  sinceMs: number | undefined;
 
   /** @param processes returns the target processes, which may have exited since */
   constructor(processes: () => Promise<NamedProcess[]>, state: ProcessFault_State, clock: Clock) {
@@ -35,9 +35,9 @@ export class ProcessesFault implements InjectedFault {
     // Neither signal can be caught, so sending it is the proof. On a busy host, a process may not get the CPU to act on it for seconds.
     const name = this.state === ProcessFault_State.PAUSED ? "SIGSTOP" : "SIGKILL";
     for (const target of targets) if (signal(target.id, name)) this.signaled.set(target.id.pid, target);
-    const deadline_ms = this.clock.monotonic() + SIGNAL_MS;
-    while (!targets.every(({ id }) => this.tookEffect(id)) && this.clock.monotonic() < deadline_ms) await sleep(this.clock, 1);
-    if (this.signaled.size > 0) this.since_ms ??= this.clock.now();
+    const deadlineMs = this.clock.monotonic() + SIGNAL_MS;
+    while (!targets.every(({ id }) => this.tookEffect(id)) && this.clock.monotonic() < deadlineMs) await sleep(this.clock, 1);
+    if (this.signaled.size > 0) this.sinceMs ??= this.clock.now();
   }
 
   async effect(): Promise<Effect> {

@@ -19,7 +19,7 @@ export class StoppedContainers implements InjectedFault {
   private readonly fault: ContainerFault;
   private readonly killFault: InjectedFault;
   private readonly clock: Clock;
-  private renewed_ms = Number.NEGATIVE_INFINITY;
+  private renewedMs = Number.NEGATIVE_INFINITY;
 
   /** @param kubelet the kubelet's root directory @param killFault kills the running containers @throws UsageError */
   constructor(id: string, fault: ContainerFault, kubelet: string, killFault: InjectedFault, clock: Clock) {
@@ -30,15 +30,15 @@ export class StoppedContainers implements InjectedFault {
     this.clock = clock;
   }
 
-  get since_ms(): number | undefined {
-    return this.killFault.since_ms;
+  get sinceMs(): number | undefined {
+    return this.killFault.sinceMs;
   }
 
   async apply(): Promise<void> {
     const { clock, fault } = this;
-    if (clock.monotonic() - this.renewed_ms >= RENEW_MS) {
+    if (clock.monotonic() - this.renewedMs >= RENEW_MS) {
       replaceFile(this.file, [clock.now() + LEASE_MS, ...fault.containers].join(" "));
-      this.renewed_ms = clock.monotonic();
+      this.renewedMs = clock.monotonic();
     }
     await this.killFault.apply();
   }

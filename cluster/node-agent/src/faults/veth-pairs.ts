@@ -11,7 +11,7 @@ interface IpLink {
   ifindex: number;
   ifname: string;
   /** The ifindex of the veth peer, in the peer's namespace. */
-  link_index?: number;
+  linkIndex?: number;
 }
 
 const links = async (network: string, ...args: string[]): Promise<IpLink[]> =>
@@ -21,7 +21,7 @@ const links = async (network: string, ...args: string[]): Promise<IpLink[]> =>
 export async function findVethPair(pauseProcess: ProcessId): Promise<VethPair> {
   const inside = networkOf(pauseProcess);
   const [[link], others] = await Promise.all([links(inside, "dev", POD_DEVICE), links(NODE_NETWORK)]);
-  const other = others.find(({ ifindex }) => ifindex === link?.link_index);
+  const other = others.find(({ ifindex }) => ifindex === link?.linkIndex);
   if (!other) throw new Error("no veth peer found for the pod's eth0");
   return { inside: { network: inside, device: POD_DEVICE }, outside: { network: NODE_NETWORK, device: other.ifname } };
 }

@@ -17,14 +17,14 @@ import { RestartFault } from "./restart-fault.ts";
 const LEASE_MS = 30_000;
 const RENEW_MS = 5000;
 /** A restart must fit into one call to the agent, which times out after 30 seconds. */
-const RESTART = { gracePeriodMax_s: 10, timeout_ms: 25_000, poll_ms: 200 };
+const RESTART = { gracePeriodMaxSeconds: 10, timeoutMs: 25_000, pollMs: 200 };
 
 /**
  * Has the kubelet mount a volume through faultfs, and injects a rule there if the fault has one. Owns the file with that request, which
  * services/kubelet/src/volumes/faultfs.ts describes. A running container that has the plain volume is restarted, but only once.
  */
 export class FaultFsFault implements InjectedFault {
-  since_ms: number | undefined;
+  sinceMs: number | undefined;
   private readonly node: Node;
   private readonly clock: Clock;
   private readonly fault: VolumeFault;
@@ -36,7 +36,7 @@ export class FaultFsFault implements InjectedFault {
   private readonly restarted = new Set<string>();
   /** The hits in faultfs processes that have exited. */
   private hitsBefore = 0;
-  private renewed_ms = Number.NEGATIVE_INFINITY;
+  private renewedMs = Number.NEGATIVE_INFINITY;
 
   /** @throws UsageError if this node can't run faultfs */
   constructor(node: Node, clock: Clock, id: string, fault: VolumeFault) {
@@ -54,10 +54,10 @@ export class FaultFsFault implements InjectedFault {
 
   async apply(): Promise<void> {
     const { fault } = this;
-    if (this.since_ms === undefined) await Promise.all(fault.containers.map((name) => this.check(name)));
+    if (this.sinceMs === undefined) await Promise.all(fault.containers.map((name) => this.check(name)));
     this.renewRequest();
     await Promise.all(fault.containers.map((name) => this.applyTo(name)));
-    this.since_ms ??= this.clock.now();
+    this.sinceMs ??= this.clock.now();
   }
 
   /** Without a rule, the hits are the restarts. */
@@ -85,10 +85,10 @@ export class FaultFsFault implements InjectedFault {
 
   private renewRequest(): void {
     const { clock, fault } = this;
-    if (clock.monotonic() - this.renewed_ms < RENEW_MS) return;
+    if (clock.monotonic() - this.renewedMs < RENEW_MS) return;
     const mounts = fault.containers.map((name) => `${fault.namespace}/${fault.pod}/${name}:${fault.volumePath}`);
     replaceFile(this.requestFile, [clock.now() + LEASE_MS, ...mounts].join("\n"));
-    this.renewed_ms = clock.monotonic();
+    this.renewedMs = clock.monotonic();
   }
 
   private async applyTo(name: string): Promise<void> {
@@ -96,7 +96,7 @@ export class FaultFsFault implements InjectedFault {
     if (before?.isActive) return;
     let volume = await findVolume(this.node, this.fault, name);
     // A container that isn't running gets faultfs when it starts. Only the injection of a rule has to wait for that.
-    const mustWait = this.rule !== undefined && this.since_ms === undefined;
+    const mustWait = this.rule !== undefined && this.sinceMs === undefined;
     if (volume && !volume.faultfs && (volume.isRunning || mustWait)) volume = await this.restart(name, volume);
     if (!this.rule || !volume?.faultfs || !(volume.isRunning || mustWait)) return;
     this.injected.set(name, await FaultFsRule.inject(volume.faultfs, this.rule, this.clock));
@@ -106,24 +106,24 @@ export class FaultFsFault implements InjectedFault {
   /** Resolves to the volume in the container's next instance. @throws UsageError if that isn't prepared in time */
   private async restart(
     name: string,
-    { containerId, gracePeriod_s = RESTART.gracePeriodMax_s }: ContainerVolume,
+    { containerId, gracePeriodSeconds = RESTART.gracePeriodMaxSeconds }: ContainerVolume,
   ): Promise<ContainerVolume> {
     const { node, clock } = this;
     const notPrepared = (why: string) => new UsageError(`container ${name} was stopped to prepare its volume for disk faults, but ${why}`);
     if (this.restarted.has(name)) throw notPrepared("it runs without faultfs again");
     this.restarted.add(name);
-    const deadline_ms = clock.monotonic() + RESTART.timeout_ms;
-    const timeout = Math.min(gracePeriod_s, RESTART.gracePeriodMax_s);
+    const deadlineMs = clock.monotonic() + RESTART.timeoutMs;
+    const timeout = Math.min(gracePeriodSeconds, RESTART.gracePeriodMaxSeconds);
     try {
       await this.noBackoff.apply();
-      await node.runtime.call(Cri.stopContainer, { containerId, timeout }, { timeout_ms: RESTART.timeout_ms });
-      for (; clock.monotonic() < deadline_ms; await sleep(clock, RESTART.poll_ms)) {
+      await node.runtime.call(Cri.stopContainer, { containerId, timeout }, { timeoutMs: RESTART.timeoutMs });
+      for (; clock.monotonic() < deadlineMs; await sleep(clock, RESTART.pollMs)) {
         await this.noBackoff.apply();
         const volume = await findVolume(node, this.fault, name);
         if (volume?.faultfs) return volume;
         if (volume && volume.containerId !== containerId) throw notPrepared("the kubelet has started it without faultfs");
       }
-      throw notPrepared(`it has not restarted within ${RESTART.timeout_ms / 1000} s; see the pod's events`);
+      throw notPrepared(`it has not restarted within ${RESTART.timeoutMs / 1000} s; see the pod's events`);
     } finally {
       await this.noBackoff.heal();
     }

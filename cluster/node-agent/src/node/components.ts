@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import { type ProcessId, startTime_ms } from "@flotilla/process/proc.ts";
+import { type ProcessId, startTimeMs } from "@flotilla/process/proc.ts";
 import { type NodeComponent, NodeComponent_State as State } from "@flotilla/rpc/node";
 import { isPaused, SystemContainers } from "@flotilla/supervisor";
 import type { Node } from "./node.ts";
@@ -17,10 +17,10 @@ export class Components {
   private readonly node: Pick<Node, "services">;
   private readonly clock: Clock;
   private readonly containers: SystemContainers;
-  private listed_ms = Number.NEGATIVE_INFINITY;
+  private listedMs = Number.NEGATIVE_INFINITY;
   private refreshing: Promise<unknown> | undefined;
   /** Start times by component. They are computed once, because each computation would round differently. */
-  private readonly started = new Map<string, ProcessId & { at_ms: number }>();
+  private readonly started = new Map<string, ProcessId & { atMs: number }>();
 
   constructor(node: Pick<Node, "services" | "paths">, clock: Clock) {
     this.node = node;
@@ -30,14 +30,14 @@ export class Components {
 
   /** Queries the container runtime, unless it is down, and returns all components. */
   async list(): Promise<Component[]> {
-    this.listed_ms = this.clock.monotonic();
+    this.listedMs = this.clock.monotonic();
     await this.containers.refresh();
     return this.known();
   }
 
   /** Lists the components in the background if the last list is older than this. */
-  refresh(age_ms_max: number): void {
-    if (this.refreshing || this.clock.monotonic() - this.listed_ms < age_ms_max) return;
+  refresh(maxAgeMs: number): void {
+    if (this.refreshing || this.clock.monotonic() - this.listedMs < maxAgeMs) return;
     this.refreshing = Promise.allSettled([this.list()]).finally(() => {
       this.refreshing = undefined;
     });
@@ -74,9 +74,9 @@ export class Components {
 
   private startOf(name: string, main: ProcessId): number {
     const before = this.started.get(name);
-    if (before?.pid === main.pid && before.start_ticks === main.start_ticks) return before.at_ms;
-    const at_ms = startTime_ms(main, this.clock.now());
-    this.started.set(name, { pid: main.pid, start_ticks: main.start_ticks, at_ms });
-    return at_ms;
+    if (before?.pid === main.pid && before.startTicks === main.startTicks) return before.atMs;
+    const atMs = startTimeMs(main, this.clock.now());
+    this.started.set(name, { pid: main.pid, startTicks: main.startTicks, atMs });
+    return atMs;
   }
 }

@@ -4,7 +4,7 @@ import type { ExecInPodReply, ExecInPodRequest } from "@flotilla/rpc/control";
 import { RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import { runningContainers } from "./pod-containers.ts";
 
-const OUTPUT_BYTES_MAX = 4096;
+const MAX_OUTPUT_BYTES = 4096;
 
 /** Runs a command in a container, as an exec probe does. @throws UsageError if it can't be started, or doesn't exit in time */
 export async function execInPod(runtime: Pick<Channel, "call">, request: ExecInPodRequest): Promise<ExecInPodReply> {
@@ -13,8 +13,8 @@ export async function execInPod(runtime: Pick<Channel, "call">, request: ExecInP
   if (!found) throw new UsageError(`container ${container} is not running`);
   try {
     const exec = { containerId: found.id, cmd: command, timeout: Math.ceil(timeoutMs / 1000) };
-    const { exitCode, stdout, stderr } = await runtime.call(Cri.execSync, exec, { timeout_ms: timeoutMs });
-    return { exitCode, output: Buffer.concat([stdout, stderr]).subarray(-OUTPUT_BYTES_MAX).toString() };
+    const { exitCode, stdout, stderr } = await runtime.call(Cri.execSync, exec, { timeoutMs });
+    return { exitCode, output: Buffer.concat([stdout, stderr]).subarray(-MAX_OUTPUT_BYTES).toString() };
   } catch (error) {
     if (error instanceof RpcError) throw new UsageError(error.message, { cause: error });
     const hasTimedOut = error instanceof UsageError && error.cause instanceof RpcError && error.cause.code === Code.DEADLINE_EXCEEDED;

@@ -12,11 +12,11 @@ import type { Node } from "./node.ts";
 
 /** After the command has exited, its output is read until none has come for this long. Background processes may keep the pipes open. */
 const DRAIN_MS = 250;
-const TERMINAL_SIZE_MAX = 1000;
+const MAX_TERMINAL_SIZE = 1000;
 
 type Stream = BidiStream<ExecRequest, ExecReply>;
 
-const isValid = ({ columns, rows }: TerminalSize): boolean => [columns, rows].every((value) => value > 0 && value <= TERMINAL_SIZE_MAX);
+const isValid = ({ columns, rows }: TerminalSize): boolean => [columns, rows].every((value) => value > 0 && value <= MAX_TERMINAL_SIZE);
 
 /** Returns the command prefix that sets the size of a new terminal before anything can read it. */
 const withSize = (size: TerminalSize): string[] =>

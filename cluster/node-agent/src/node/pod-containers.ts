@@ -19,7 +19,7 @@ export async function runningContainers(runtime: Pick<Channel, "call">, podUid: 
     podSandboxId: "",
     labelSelector: { "io.kubernetes.pod.uid": podUid },
   };
-  const { containers } = await runtime.call(Cri.listContainers, { filter }, { timeout_ms: TIMEOUT_MS });
+  const { containers } = await runtime.call(Cri.listContainers, { filter }, { timeoutMs: TIMEOUT_MS });
   return containers.filter(({ metadata }) => names.length === 0 || names.includes(metadata?.name ?? ""));
 }
 
@@ -28,7 +28,7 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
   const selected = await runningContainers(runtime, podUid, names);
   const found = await Promise.all(
     selected.map(async ({ id, metadata }): Promise<PodContainer | undefined> => {
-      const { info, status } = await runtime.call(Cri.containerStatus, { containerId: id, verbose: true }, { timeout_ms: TIMEOUT_MS });
+      const { info, status } = await runtime.call(Cri.containerStatus, { containerId: id, verbose: true }, { timeoutMs: TIMEOUT_MS });
       // The container may have exited since it was listed, and its pid may have been reused.
       if (status?.state !== ContainerState.CONTAINER_RUNNING) return undefined;
       const { pid = 0 } = JSON.parse(info["info"] ?? "{}") as { pid?: number };

@@ -13,7 +13,7 @@ export interface ContainerVolume {
   containerId: string;
   isRunning: boolean;
   /** That of the pod, if the kubelet has recorded it. */
-  gracePeriod_s: number | undefined;
+  gracePeriodSeconds: number | undefined;
   isReadOnly: boolean;
   /** The volume's files on the node. A symlink in this path may be the pod's. */
   directory: string;
@@ -26,7 +26,7 @@ export interface ContainerVolume {
  * @throws UsageError if the container has no such volume
  */
 export async function findVolume({ runtime, paths }: Node, fault: VolumeFault, name: string): Promise<ContainerVolume | undefined> {
-  const options = { timeout_ms: TIMEOUT_MS };
+  const options = { timeoutMs: TIMEOUT_MS };
   const labelSelector = { "io.kubernetes.pod.namespace": fault.namespace, "io.kubernetes.pod.name": fault.pod };
   const filter = { id: "", state: undefined, podSandboxId: "", labelSelector };
   const { containers } = await runtime.call(Cri.listContainers, { filter }, options);
@@ -42,7 +42,7 @@ export async function findVolume({ runtime, paths }: Node, fault: VolumeFault, n
   return {
     containerId: latest.id,
     isRunning: latest.state === ContainerState.CONTAINER_RUNNING,
-    gracePeriod_s: gracePeriod === undefined ? undefined : Number(gracePeriod),
+    gracePeriodSeconds: gracePeriod === undefined ? undefined : Number(gracePeriod),
     isReadOnly: mount.readonly,
     directory: faultfs ? readlinkSync(join(faultfs, "source")) : mount.hostPath,
     faultfs,

@@ -40,7 +40,7 @@ export class Power {
   private readonly volumes: VolumeDisks;
   /** Serializes everything that mounts or unmounts the disk. */
   private readonly mutex = new Mutex();
-  private diskCheck = { at_ms: 0, hasFailed: false };
+  private diskCheck = { atMs: 0, hasFailed: false };
   private paused = false;
   private up = false;
   /** False until this agent starts or stops the node. Until then, a previous agent's processes may be running on it. */
@@ -48,7 +48,7 @@ export class Power {
   /** The processes that PREPARE_FREEZE has found. */
   private toFreeze: readonly ProcessId[] = [];
   /** Unix time at which FREEZE last stopped them. */
-  frozen_ms = 0;
+  frozenMs = 0;
 
   constructor(node: Omit<Node, "power">, deps: { clock: Clock; log: Logger }) {
     this.node = node;
@@ -100,15 +100,15 @@ export class Power {
   applyResources(): void {
     const { cgroup } = this.node.config;
     if (!cgroup) return;
-    limitNodeCgroup(cgroup.name, { cpu_millicores: cgroup.cpuMillicores, memory_bytes: cgroup.memoryBytes });
+    limitNodeCgroup(cgroup.name, { cpuMillicores: cgroup.cpuMillicores, memoryBytes: cgroup.memoryBytes });
     for (const [name, weight] of Object.entries(cgroup.weights)) setCgroupWeight(name, weight);
   }
 
   /** Whether the node is on, but its disk rejects all writes, because the host's disk was full. It may be a few seconds out of date. */
   get hasFailedDisk(): boolean {
-    const now_ms = this.deps.clock.monotonic();
+    const nowMs = this.deps.clock.monotonic();
     if (!this.up) return false;
-    if (now_ms - this.diskCheck.at_ms > DISK_CHECK_MS) this.diskCheck = { at_ms: now_ms, hasFailed: this.disk?.state === "failed" };
+    if (nowMs - this.diskCheck.atMs > DISK_CHECK_MS) this.diskCheck = { atMs: nowMs, hasFailed: this.disk?.state === "failed" };
     return this.diskCheck.hasFailed;
   }
 
@@ -222,7 +222,7 @@ export class Power {
   private async freeze(): Promise<void> {
     this.paused = true;
     for (const id of this.toFreeze) signal(id, "SIGSTOP");
-    this.frozen_ms = this.deps.clock.now();
+    this.frozenMs = this.deps.clock.now();
     this.toFreeze = [];
     await this.eachContainer((docker, id) => docker.pause(id));
   }
@@ -259,8 +259,8 @@ export class Power {
     return distinct([...this.supervised.flatMap((process) => process.process ?? []), ...this.findProcesses()]);
   }
 
-  private async terminateRemaining(grace_ms: number): Promise<void> {
-    await Promise.all(this.allProcesses().map((id) => terminateProcess(this.deps.clock, id, grace_ms)));
+  private async terminateRemaining(graceMs: number): Promise<void> {
+    await Promise.all(this.allProcesses().map((id) => terminateProcess(this.deps.clock, id, graceMs)));
   }
 
   private async eachContainer(act: (docker: Docker, id: string) => Promise<void>): Promise<void> {

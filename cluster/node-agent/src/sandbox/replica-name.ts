@@ -3,7 +3,7 @@ import { networkInterfaces } from "node:os";
 import { type Clock, retry } from "@flotilla/base";
 
 /** The engine's DNS server learns a container's name shortly after it has started. */
-const LOOKUP = { timeout_ms: 60_000, interval_ms: 500 };
+const LOOKUP = { timeoutMs: 60_000, intervalMs: 500 };
 
 /**
  * Returns the number at the end of a container's name, or undefined if it has none.

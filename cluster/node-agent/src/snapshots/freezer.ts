@@ -78,7 +78,7 @@ export class Freezer {
    * @param kubelet its pid
    */
   async freeze(list: () => ProcessId[], kubelet?: number): Promise<ProcessId[]> {
-    const deadline_ms = this.deps.clock.monotonic() + TIMEOUT_MS;
+    const deadlineMs = this.deps.clock.monotonic() + TIMEOUT_MS;
     const stopped: ProcessId[] = [];
     const first = list();
     const seen = new Set(first.filter(isPaused).map(({ pid }) => pid));
@@ -86,23 +86,23 @@ export class Freezer {
     for (let pending = unseen(first); pending.length > 0; pending = unseen(list())) {
       for (const generation of generations(pending)) {
         const tools = generation.filter(({ pid }) => readStat(pid)?.ppid === kubelet && IMAGE_TOOL.test(commandLine(pid)));
-        await this.waitFor(tools, (id) => !isAlive(id), deadline_ms);
+        await this.waitFor(tools, (id) => !isAlive(id), deadlineMs);
         stopped.push(...generation);
         this.save({ processes: stopped });
         for (const id of generation) signal(id, "SIGSTOP");
-        await this.waitFor(generation, hasStopped, deadline_ms);
+        await this.waitFor(generation, hasStopped, deadlineMs);
       }
       for (const { pid } of pending) seen.add(pid);
     }
     return stopped;
   }
 
-  private async waitFor(all: ProcessId[], isDone: (id: ProcessId, waited_ms: number) => boolean, deadline_ms: number): Promise<void> {
+  private async waitFor(all: ProcessId[], isDone: (id: ProcessId, waitedMs: number) => boolean, deadlineMs: number): Promise<void> {
     const { clock } = this.deps;
-    const start_ms = clock.monotonic();
+    const startMs = clock.monotonic();
     for (let pending = all; ; await sleep(clock, POLL_INTERVAL_MS)) {
-      if (clock.monotonic() > deadline_ms) throw new Error(`the node's processes did not stop within ${TIMEOUT_MS / 1000} s`);
-      pending = pending.filter((id) => !isDone(id, clock.monotonic() - start_ms));
+      if (clock.monotonic() > deadlineMs) throw new Error(`the node's processes did not stop within ${TIMEOUT_MS / 1000} s`);
+      pending = pending.filter((id) => !isDone(id, clock.monotonic() - startMs));
       if (pending.length === 0) return;
     }
   }
@@ -124,8 +124,8 @@ function generations(all: readonly ProcessId[]): ProcessId[][] {
 }
 
 /** Whether no thread of a process can still be in a system call that writes. The states are those of proc(5). */
-function hasStopped(id: ProcessId, waited_ms: number): boolean {
-  const states = waited_ms < BLOCKED_MS ? "TtZX" : "TtZXD";
+function hasStopped(id: ProcessId, waitedMs: number): boolean {
+  const states = waitedMs < BLOCKED_MS ? "TtZX" : "TtZXD";
   const threads = (isAlive(id) && inspect(() => readdirSync(`/proc/${id.pid}/task`))) || [];
   return threads.every((thread) => {
     const stat = parseStat(inspect(() => readFileSync(`/proc/${id.pid}/task/${thread}/stat`, "utf8")) ?? "");

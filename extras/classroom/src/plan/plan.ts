@@ -11,8 +11,8 @@ export interface ClassroomView {
   objectsOf: (student: string) => ClusterObjects;
   /** How many labs of the classroom a student has completed. */
   labsDone: (student: string) => number;
-  idleTimeout_ms: number;
-  now_ms: number;
+  idleTimeoutMs: number;
+  nowMs: number;
 }
 
 /** A cluster to apply. */
@@ -28,7 +28,7 @@ export interface ClassroomPlan {
   remove: string[];
   status: ClassroomStatus;
   /** Time until the next cluster reaches its idle timeout. */
-  requeueAfter_ms?: number;
+  requeueAfterMs?: number;
 }
 
 /**
@@ -36,7 +36,7 @@ export interface ClassroomPlan {
  * only starts when its student first opens the dashboard, so forty students don't start forty clusters at once.
  */
 export function planClassroom(view: ClassroomView): ClassroomPlan {
-  const { classroom, sets, now_ms } = view;
+  const { classroom, sets, nowMs } = view;
   const students = [...new Set(classroom.spec.students)];
   const isOwned = (set: StatefulSet) => controllerOf(set)?.uid === classroom.metadata.uid;
   const desired = new Set(students.map((student) => clusterName(classroom.metadata.name, student)));
@@ -44,7 +44,7 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
   const write: ClusterWrite[] = [];
   const clusters: StudentCluster[] = [];
   const conflicts: string[] = [];
-  const left_ms: number[] = [];
+  const leftMs: number[] = [];
   for (const student of students) {
     const objects = view.objectsOf(student);
     const set = sets.find(({ metadata }) => metadata.name === objects.name);
@@ -52,9 +52,9 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
       conflicts.push(objects.name);
       continue;
     }
-    const useLeft_ms = classroom.spec.paused ? 0 : (lastUse(set) ?? Number.NEGATIVE_INFINITY) + view.idleTimeout_ms - now_ms;
-    const replicas = useLeft_ms > 0 ? 1 : 0;
-    if (replicas === 1) left_ms.push(useLeft_ms);
+    const useLeftMs = classroom.spec.paused ? 0 : (lastUse(set) ?? Number.NEGATIVE_INFINITY) + view.idleTimeoutMs - nowMs;
+    const replicas = useLeftMs > 0 ? 1 : 0;
+    if (replicas === 1) leftMs.push(useLeftMs);
     const isCurrent = set?.metadata.annotations?.[SPEC_HASH] === objects.hash && set.spec?.replicas === replicas;
     if (!isCurrent) write.push({ ...objects, replicas, ...eventOf(classroom, student, set, replicas) });
     clusters.push({
@@ -73,15 +73,15 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
       total: clusters.length,
       running: clusters.filter(({ phase }) => phase === "Running").length,
       clusters,
-      conditions: withCondition(classroom.status?.conditions ?? [], readiness(conflicts, write.length + remove.length), now_ms),
+      conditions: withCondition(classroom.status?.conditions ?? [], readiness(conflicts, write.length + remove.length), nowMs),
     },
-    ...(left_ms.length > 0 && { requeueAfter_ms: Math.min(...left_ms) }),
+    ...(leftMs.length > 0 && { requeueAfterMs: Math.min(...leftMs) }),
   };
 }
 
 function lastUse(set: StatefulSet | undefined): number | undefined {
-  const at_ms = Date.parse(set?.metadata.annotations?.[LAST_USED] ?? "");
-  return Number.isNaN(at_ms) ? undefined : at_ms;
+  const atMs = Date.parse(set?.metadata.annotations?.[LAST_USED] ?? "");
+  return Number.isNaN(atMs) ? undefined : atMs;
 }
 
 function phaseOf(set: StatefulSet | undefined, replicas: number): StudentCluster["phase"] {

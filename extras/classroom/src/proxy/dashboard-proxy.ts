@@ -25,7 +25,7 @@ const INTERACTIVE_PATH = /\/(terminal|labs)(\?|$)/;
 const CONNECT_MS = 3000;
 
 /** Open requests and WebSockets of one cluster, so that one student can't use up the proxy's memory and file descriptors. */
-const CONNECTIONS_PER_CLUSTER_MAX = 200;
+const MAX_CONNECTIONS_PER_CLUSTER = 200;
 
 const TEXT = { "content-type": "text/plain; charset=utf-8" };
 
@@ -58,7 +58,7 @@ export class DashboardProxy {
     if (token === undefined) return { code: 404, message: "There is no student's cluster at this address\n" };
     if (!isAuthenticated(request, token)) return { code: 401, message: "Open the current link that you got from your teacher\n" };
     const open = this.connections.get(cluster) ?? 0;
-    if (open >= CONNECTIONS_PER_CLUSTER_MAX) return { code: 429, message: "Too many connections to this cluster\n" };
+    if (open >= MAX_CONNECTIONS_PER_CLUSTER) return { code: 429, message: "Too many connections to this cluster\n" };
     this.connections.set(cluster, open + 1);
     client.once("close", () => {
       const left = (this.connections.get(cluster) ?? 1) - 1;

@@ -18,7 +18,7 @@ export const isUserActivity = (request: IncomingMessage): boolean => isNavigatio
 export class UsageRecorder {
   private readonly deps: { client: ApiClient; clock: Clock; log: Logger };
   private readonly namespace: string;
-  private readonly recorded_ms = new Map<string, number>();
+  private readonly recordedMs = new Map<string, number>();
 
   constructor(deps: { client: ApiClient; clock: Clock; log: Logger }, namespace: string) {
     this.deps = deps;
@@ -26,12 +26,12 @@ export class UsageRecorder {
   }
 
   record(cluster: string): void {
-    const now_ms = this.deps.clock.now();
-    if (now_ms - (this.recorded_ms.get(cluster) ?? Number.NEGATIVE_INFINITY) < PRECISION_MS) return;
-    this.recorded_ms.set(cluster, now_ms);
-    const body = { metadata: { annotations: { [LAST_USED]: rfc3339(now_ms) } } };
+    const nowMs = this.deps.clock.now();
+    if (nowMs - (this.recordedMs.get(cluster) ?? Number.NEGATIVE_INFINITY) < PRECISION_MS) return;
+    this.recordedMs.set(cluster, nowMs);
+    const body = { metadata: { annotations: { [LAST_USED]: rfc3339(nowMs) } } };
     this.deps.client.patch(StatefulSets, cluster, { type: "merge", body }, { namespace: this.namespace }).catch((error) => {
-      this.recorded_ms.delete(cluster);
+      this.recordedMs.delete(cluster);
       this.deps.log.warn("failed to record a cluster's last use", { cluster, error });
     });
   }

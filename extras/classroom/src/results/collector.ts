@@ -30,7 +30,7 @@ export class ResultsCollector {
   private readonly namespace: string;
   private readonly key: string;
   /** When each address last responded. A resumed cluster has a new address. */
-  private readonly lastResponse_ms = new Map<string, number>();
+  private readonly lastResponseMs = new Map<string, number>();
 
   constructor(deps: CollectorDeps, namespace: string, key: string) {
     this.deps = deps;
@@ -46,9 +46,9 @@ export class ResultsCollector {
         const server = set.metadata.labels?.[STUDENT] && locator.serverOf(set.metadata.name);
         return server ? [{ set, server }] : [];
       });
-      for (const server of this.lastResponse_ms.keys())
-        if (!running.some((one) => one.server === server)) this.lastResponse_ms.delete(server);
-      const isDue = (server: string) => clock.now() - (this.lastResponse_ms.get(server) ?? Number.NEGATIVE_INFINITY) >= PERIOD_MS;
+      for (const server of this.lastResponseMs.keys())
+        if (!running.some((one) => one.server === server)) this.lastResponseMs.delete(server);
+      const isDue = (server: string) => clock.now() - (this.lastResponseMs.get(server) ?? Number.NEGATIVE_INFINITY) >= PERIOD_MS;
       await Promise.all(running.filter(({ server }) => isDue(server)).map(({ set, server }) => this.collect(set, server)));
       await sleep(clock, POLL_INTERVAL_MS, signal);
     }
@@ -62,7 +62,7 @@ export class ResultsCollector {
     if (!student) return;
     try {
       const { classroom, results } = await this.deps.fetchResults(server, tokenOf(this.key, set), student);
-      this.lastResponse_ms.set(server, clock.now());
+      this.lastResponseMs.set(server, clock.now());
       if (results === undefined) return;
       const data = { [RESULTS]: results, [PROGRESS]: JSON.stringify(progressOf(classroom.labs)) };
       const target = `${name}-results`;

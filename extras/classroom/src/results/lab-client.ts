@@ -14,7 +14,7 @@ const TIMEOUT_MS = 30_000;
 /** The dashboard only accepts known Host headers. */
 const HOST = "localhost";
 /** Results are stored in a ConfigMap, which has this size limit. */
-const MESSAGE_BYTES_MAX = 1024 * 1024;
+const MAX_MESSAGE_BYTES = 1024 * 1024;
 
 /**
  * Fetches a student's lab results over the dashboard's WebSocket protocol. The student is root in the pod, so all responses are untrusted.
@@ -44,7 +44,7 @@ async function connect(server: string, token: string, signal: AbortSignal): Prom
   signal.throwIfAborted();
   const socket = new WebSocket(`ws://${server}${path}labs?language=en`, {
     headers: { cookie, host: HOST, origin: `http://${HOST}` },
-    maxPayload: MESSAGE_BYTES_MAX,
+    maxPayload: MAX_MESSAGE_BYTES,
     perMessageDeflate: false,
     // Replies to pings would pile up if the pod never read them.
     autoPong: false,

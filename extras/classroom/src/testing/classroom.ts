@@ -50,8 +50,8 @@ export function startWithClassroom(spec: Classroom) {
   startClassroomController({ ...deps, ...config, informers, recorder }).start(stop.signal);
   informers.start(stop.signal);
   api.seed(Classrooms, spec);
-  const run = async (delta_ms: number) => {
-    for (let i = 0; i < 10; i++) await clock.advanceAsync(delta_ms / 10);
+  const run = async (deltaMs: number) => {
+    for (let i = 0; i < 10; i++) await clock.advanceAsync(deltaMs / 10);
   };
   const sets = () => new Map(api.all(StatefulSets).map((set): [string, Stored<StatefulSet>] => [set.metadata.name!, set]));
   const found = () => api.all(Classrooms)[0]!;

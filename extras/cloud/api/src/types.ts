@@ -57,7 +57,7 @@ export interface LoadBalancerSpec {
   /** CIDRs of the clients that may connect. If empty, all may. */
   sourceRanges: string[];
   /** Client IP affinity timeout in seconds. 0 disables affinity. */
-  affinity_s: number;
+  affinitySeconds: number;
   /** Whether the client's source IP is preserved. */
   preserveClientIp: boolean;
   /** The load balancer gets one address of each of these families. */
@@ -88,7 +88,7 @@ export interface Volume {
   id: string;
   /** Chosen by the client. A second request with the same name returns the same volume. */
   name: string;
-  size_bytes: number;
+  sizeBytes: number;
   /** Only instances of this zone can use it. */
   zone: string;
   state: VolumeState;
@@ -98,7 +98,7 @@ export interface Volume {
 
 export interface NewVolume {
   name: string;
-  size_bytes: number;
+  sizeBytes: number;
   zone?: string;
 }
 

@@ -10,21 +10,21 @@ import { groupOf, isMarkedForDeletion, TO_BE_DELETED_TAINT, type View } from "./
 
 /** The settings, named after upstream's flags. */
 export interface AutoscalerConfig {
-  scanInterval_ms: number;
+  scanIntervalMs: number;
   scaleDownEnabled: boolean;
   /** How long after a scale-up scale-down resumes. */
-  scaleDownDelayAfterAdd_ms: number;
+  scaleDownDelayAfterAddMs: number;
   /** How long a node must have been unneeded before it is removed. */
-  scaleDownUnneededTime_ms: number;
+  scaleDownUnneededTimeMs: number;
   /** Nodes with a higher ratio of requests to allocatable resources are not removed. */
   scaleDownUtilizationThreshold: number;
 }
 
 export const defaultConfig: AutoscalerConfig = {
-  scanInterval_ms: 10_000,
+  scanIntervalMs: 10_000,
   scaleDownEnabled: true,
-  scaleDownDelayAfterAdd_ms: 10 * 60_000,
-  scaleDownUnneededTime_ms: 10 * 60_000,
+  scaleDownDelayAfterAddMs: 10 * 60_000,
+  scaleDownUnneededTimeMs: 10 * 60_000,
   scaleDownUtilizationThreshold: 0.5,
 };
 
@@ -46,7 +46,7 @@ export function createAutoscaler(deps: AutoscalerDeps, config: AutoscalerConfig)
     reads: [nodes, pods, ...informers],
     reconcile: async () => {
       await autoscaler.round({ nodes: nodes.lister.list(), pods: pods.lister.list(), groups: await deps.provider.groups(), listers });
-      return { requeueAfter_ms: config.scanInterval_ms };
+      return { requeueAfterMs: config.scanIntervalMs };
     },
   });
   const autoscaler = new Autoscaler(deps, config, manager.eventRecorder({ component: "cluster-autoscaler" }), rounds.queue);
@@ -60,7 +60,7 @@ class Autoscaler {
   private readonly config: AutoscalerConfig;
   private readonly recorder: EventRecorder;
   private readonly queue: WorkQueue;
-  private lastScaleUp_ms = Number.NEGATIVE_INFINITY;
+  private lastScaleUpMs = Number.NEGATIVE_INFINITY;
   /** Since when each node has been unneeded, on the monotonic clock. */
   private unneeded = new Map<string | undefined, number>();
 
@@ -86,7 +86,7 @@ class Autoscaler {
     if (!scaleUp) return;
     const { group, delta, pods } = scaleUp;
     await this.deps.provider.increaseSize(group.id, delta);
-    this.lastScaleUp_ms = this.deps.clock.monotonic();
+    this.lastScaleUpMs = this.deps.clock.monotonic();
     this.deps.log.info("scaling up node group", { group: group.id, from: group.target, to: group.target + delta, pods: pods.length });
     const change = `{${group.id} ${group.target}->${group.target + delta} (max: ${group.max})}`;
     for (const pod of pods) this.recorder.event(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: [${change}]`);
@@ -94,11 +94,11 @@ class Autoscaler {
 
   /** Taints one node that has been unneeded for long enough. Later rounds drain and delete it. */
   private async scaleDown(view: View): Promise<void> {
-    const now_ms = this.deps.clock.monotonic();
+    const nowMs = this.deps.clock.monotonic();
     const found = unneededNodes(view, this.config.scaleDownUtilizationThreshold);
-    this.unneeded = new Map(found.map(({ node: { metadata } }) => [metadata.uid, this.unneeded.get(metadata.uid) ?? now_ms]));
-    if (now_ms - this.lastScaleUp_ms < this.config.scaleDownDelayAfterAdd_ms || view.nodes.some(isMarkedForDeletion)) return;
-    const due = found.find(({ node }) => now_ms - (this.unneeded.get(node.metadata.uid) ?? now_ms) >= this.config.scaleDownUnneededTime_ms);
+    this.unneeded = new Map(found.map(({ node: { metadata } }) => [metadata.uid, this.unneeded.get(metadata.uid) ?? nowMs]));
+    if (nowMs - this.lastScaleUpMs < this.config.scaleDownDelayAfterAddMs || view.nodes.some(isMarkedForDeletion)) return;
+    const due = found.find(({ node }) => nowMs - (this.unneeded.get(node.metadata.uid) ?? nowMs) >= this.config.scaleDownUnneededTimeMs);
     if (!due) return;
     const { name, resourceVersion } = due.node.metadata;
     const taint = { key: TO_BE_DELETED_TAINT, value: String(Math.floor(this.deps.clock.now() / 1000)), effect: "NoSchedule" };

@@ -44,7 +44,7 @@ async function runRound(nodes: Node[], pods: Pod[]) {
     close() {},
   };
   const stop = new AbortController();
-  const config = { ...defaultConfig, scaleDownUnneededTime_ms: 0 };
+  const config = { ...defaultConfig, scaleDownUnneededTimeMs: 0 };
   const running = createAutoscaler({ clock, random: seededRandom(1), log: silentLogger, client: api, provider }, config).run(stop.signal);
   await clock.advanceAsync(500);
   stop.abort();

@@ -17,18 +17,18 @@ const FLAGS = {
   },
   "scan-interval": {
     type: "duration",
-    default: defaultConfig.scanInterval_ms,
+    default: defaultConfig.scanIntervalMs,
     help: "how often the cluster is reevaluated for scale-up or scale-down",
   },
   "scale-down-enabled": { type: "bool", default: true, help: "whether nodes may be removed" },
   "scale-down-delay-after-add": {
     type: "duration",
-    default: defaultConfig.scaleDownDelayAfterAdd_ms,
+    default: defaultConfig.scaleDownDelayAfterAddMs,
     help: "how long after a node was added nodes may be removed again",
   },
   "scale-down-unneeded-time": {
     type: "duration",
-    default: defaultConfig.scaleDownUnneededTime_ms,
+    default: defaultConfig.scaleDownUnneededTimeMs,
     help: "how long a node must have been unneeded before it is removed",
   },
   "scale-down-utilization-threshold": {
@@ -55,10 +55,10 @@ await runMain("cluster-autoscaler", "Adds nodes for unschedulable pods, and remo
   const autoscaler = createAutoscaler(
     { ...deps, client, provider },
     {
-      scanInterval_ms: flags["scan-interval"],
+      scanIntervalMs: flags["scan-interval"],
       scaleDownEnabled: flags["scale-down-enabled"],
-      scaleDownDelayAfterAdd_ms: flags["scale-down-delay-after-add"],
-      scaleDownUnneededTime_ms: flags["scale-down-unneeded-time"],
+      scaleDownDelayAfterAddMs: flags["scale-down-delay-after-add"],
+      scaleDownUnneededTimeMs: flags["scale-down-unneeded-time"],
       scaleDownUtilizationThreshold: flags["scale-down-utilization-threshold"],
     },
   );

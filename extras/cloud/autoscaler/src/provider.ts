@@ -33,7 +33,7 @@ export function connectProvider(file: string, clock: Clock): Provider {
   // Without certificates, upstream's autoscaler uses no TLS either.
   const tls = key && cert && cacert ? { key: read(key), cert: read(cert), ca: read(cacert) } : undefined;
   const channel = new Channel(`${tls ? "https" : "http"}://${config.address}`, { clock, tls });
-  const options = { timeout_ms: TIMEOUT_MS };
+  const options = { timeoutMs: TIMEOUT_MS };
   return {
     async groups() {
       await channel.call(CloudProviderService.refresh, {}, options);

@@ -11,19 +11,19 @@ export interface CloudManagerConfig {
   controllers: string[];
   clusterName: string;
   /** How often the state of nodes that aren't Ready is compared with the cloud. */
-  nodeMonitorPeriod_ms: number;
+  nodeMonitorPeriodMs: number;
   /** How often the addresses of all nodes are compared with the cloud. */
-  nodeStatusUpdateFrequency_ms: number;
-  routeReconciliationPeriod_ms: number;
+  nodeStatusUpdateFrequencyMs: number;
+  routeReconciliationPeriodMs: number;
   concurrentServiceSyncs: number;
 }
 
 export const defaultConfig: CloudManagerConfig = {
   controllers: ["*"],
   clusterName: "kubernetes",
-  nodeMonitorPeriod_ms: 5_000,
-  nodeStatusUpdateFrequency_ms: 5 * 60_000,
-  routeReconciliationPeriod_ms: 10_000,
+  nodeMonitorPeriodMs: 5_000,
+  nodeStatusUpdateFrequencyMs: 5 * 60_000,
+  routeReconciliationPeriodMs: 10_000,
   concurrentServiceSyncs: 1,
 };
 

@@ -24,17 +24,17 @@ const FLAGS = {
   },
   "node-monitor-period": {
     type: "duration",
-    default: defaultConfig.nodeMonitorPeriod_ms,
+    default: defaultConfig.nodeMonitorPeriodMs,
     help: "how often nodes that aren't ready are compared with the cloud",
   },
   "node-status-update-frequency": {
     type: "duration",
-    default: defaultConfig.nodeStatusUpdateFrequency_ms,
+    default: defaultConfig.nodeStatusUpdateFrequencyMs,
     help: "how often nodes' addresses are compared with the cloud",
   },
   "route-reconciliation-period": {
     type: "duration",
-    default: defaultConfig.routeReconciliationPeriod_ms,
+    default: defaultConfig.routeReconciliationPeriodMs,
     help: "how often the routes to pods are compared with the nodes",
   },
   "concurrent-service-syncs": {
@@ -64,9 +64,9 @@ await runMain(
       {
         controllers: flags.controllers.length > 0 ? flags.controllers : ["*"],
         clusterName: flags["cluster-name"],
-        nodeMonitorPeriod_ms: flags["node-monitor-period"],
-        nodeStatusUpdateFrequency_ms: flags["node-status-update-frequency"],
-        routeReconciliationPeriod_ms: flags["route-reconciliation-period"],
+        nodeMonitorPeriodMs: flags["node-monitor-period"],
+        nodeStatusUpdateFrequencyMs: flags["node-status-update-frequency"],
+        routeReconciliationPeriodMs: flags["route-reconciliation-period"],
         concurrentServiceSyncs: flags["concurrent-service-syncs"],
       },
     );

@@ -7,7 +7,7 @@ import { Code, type Handlers, RpcError } from "@flotilla/rpc";
 import { type NodeService, NodeServiceCapability_RPC_Type } from "@flotilla/rpc/csi";
 
 /** The attachment limit of the smallest instances in real clouds. */
-const VOLUMES_MAX = 16;
+const MAX_VOLUMES = 16;
 
 interface NodeConfig {
   nodeName: string;
@@ -23,7 +23,7 @@ export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeo
     throw new RpcError(Code.UNIMPLEMENTED, `${call} is not implemented`);
   };
   return {
-    nodeGetInfo: async () => ({ nodeId: nodeName, maxVolumesPerNode: VOLUMES_MAX, accessibleTopology: undefined }),
+    nodeGetInfo: async () => ({ nodeId: nodeName, maxVolumesPerNode: MAX_VOLUMES, accessibleTopology: undefined }),
     nodeGetCapabilities: async () => ({
       capabilities: [{ type: { $case: "rpc", value: { type: NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP } } }],
     }),

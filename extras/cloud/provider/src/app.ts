@@ -74,7 +74,7 @@ export async function createCloud(deps: CloudDeps, config: CloudConfig): Promise
     address: `${address}:${config.autoscalerPort}`,
     tls: config.tls,
     services: [autoscalerService(groups, zones)],
-    keepalive: { clock, period_ms: 60_000 },
+    keepalive: { clock, periodMs: 60_000 },
   });
   const timer = clock.setInterval(() => void resync(), RESYNC_PERIOD_MS);
   void resync();

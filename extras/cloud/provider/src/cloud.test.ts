@@ -24,7 +24,7 @@ async function startCloud(t: TestContext) {
   const plugged = new Map<string, string>();
   const seen = { rules: [] as readonly LoadBalancerRule[], routes: new Map() as ReadonlyMap<string, string> };
   const random = seededRandom(1);
-  const tls = autoscalerTls(dir, { address: "127.0.0.1", port: 0 }, { now_ms: Date.now(), random });
+  const tls = autoscalerTls(dir, { address: "127.0.0.1", port: 0 }, { nowMs: Date.now(), random });
   const cloud = await createCloud(
     {
       clock: systemClock,
@@ -120,7 +120,7 @@ test("a load balancer has an address and forwards to its instances while they ex
     instances: [w1!.id, w2!.id],
     healthPort: 31000,
     sourceRanges: ["192.0.2.0/24"],
-    affinity_s: 60,
+    affinitySeconds: 60,
     preserveClientIp: true,
     ipFamilies: ["IPv4"],
   };
@@ -133,7 +133,7 @@ test("a load balancer has an address and forwards to its instances while they ex
       port: 80,
       service: "web:80",
       backends: ["172.30.0.21:30080", "172.30.0.22:30080"],
-      affinity_ms: 60_000,
+      affinityMs: 60_000,
       sources: ["192.0.2.0/24"],
       preserveSource: ["10.9.9.9/32"],
       healthPort: 31000,
@@ -149,8 +149,8 @@ test("a load balancer has an address and forwards to its instances while they ex
 test("a volume is attached to one instance at a time, in its own zone", async (t) => {
   const { client, plugged } = await startCloud(t);
   const [cp1, w1, w2] = await client.list("instances");
-  const { id } = await client.create("volumes", { name: "data", size_bytes: 1, zone: "a" });
-  assert.equal((await client.create("volumes", { name: "data", size_bytes: 1, zone: "a" })).id, id);
+  const { id } = await client.create("volumes", { name: "data", sizeBytes: 1, zone: "a" });
+  assert.equal((await client.create("volumes", { name: "data", sizeBytes: 1, zone: "a" })).id, id);
   assert.equal((await client.act("volumes", id, "attach", { instance: w1!.id })).state, "attached");
   assert.equal(plugged.get(id), "w1");
   plugged.clear();
@@ -168,7 +168,7 @@ test("a volume is attached to one instance at a time, in its own zone", async (t
 test("a volume stays stuck in detaching until the fault is removed or the instance is deleted", async (t) => {
   const { client } = await startCloud(t);
   const [, w1] = await client.list("instances");
-  const { id } = await client.create("volumes", { name: "data", size_bytes: 1, zone: "a" });
+  const { id } = await client.create("volumes", { name: "data", sizeBytes: 1, zone: "a" });
   await client.act("volumes", id, "attach", { instance: w1!.id });
   await client.put("faults", "f", { kind: "stuck-detach", volume: "" });
   assert.equal((await client.act("volumes", id, "detach")).state, "detaching");

@@ -8,7 +8,7 @@ export class Faults {
   private readonly clock: Clock;
   private readonly faults = new Map<string, CloudFault>();
   /** When the requests of the last minute were admitted, on the monotonic clock. */
-  private admitted_ms: number[] = [];
+  private admittedMs: number[] = [];
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -40,17 +40,17 @@ export class Faults {
   throttle(): number | undefined {
     const throttles = this.list().flatMap((fault) => (fault.kind === "throttled" ? [fault] : []));
     if (throttles.length === 0) {
-      this.admitted_ms = [];
+      this.admittedMs = [];
       return undefined;
     }
-    const now_ms = this.clock.monotonic();
-    this.admitted_ms = this.admitted_ms.filter((at_ms) => now_ms - at_ms < MINUTE_MS);
+    const nowMs = this.clock.monotonic();
+    this.admittedMs = this.admittedMs.filter((atMs) => nowMs - atMs < MINUTE_MS);
     const limit = Math.min(...throttles.map(({ requestsPerMinute }) => requestsPerMinute));
-    if (this.admitted_ms.length >= limit) {
+    if (this.admittedMs.length >= limit) {
       for (const fault of throttles) fault.hits += 1;
       return limit;
     }
-    this.admitted_ms.push(now_ms);
+    this.admittedMs.push(nowMs);
     return undefined;
   }
 }

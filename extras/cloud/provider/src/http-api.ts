@@ -16,7 +16,7 @@ export interface Resource {
   actions?: Record<string, (id: string, body: any) => Promise<object> | object>;
 }
 
-const BODY_MAX_BYTES = 1_000_000;
+const MAX_BODY_BYTES = 1_000_000;
 
 /**
  * Serves the cloud API.
@@ -90,10 +90,10 @@ const paths = (resources: object): string =>
 
 async function readBody(request: IncomingMessage): Promise<object> {
   const chunks: Buffer[] = [];
-  let size_bytes = 0;
+  let sizeBytes = 0;
   for await (const chunk of request) {
-    size_bytes += (chunk as Buffer).length;
-    if (size_bytes > BODY_MAX_BYTES) throw new CloudError("BadRequest", "the request is too long");
+    sizeBytes += (chunk as Buffer).length;
+    if (sizeBytes > MAX_BODY_BYTES) throw new CloudError("BadRequest", "the request is too long");
     chunks.push(chunk as Buffer);
   }
   try {

@@ -31,7 +31,7 @@ const START_TIMEOUT_MS = 120_000;
 /** Manages the nodes' VMs through flotillad. @param socket its control socket */
 export function connectHypervisor(socket: string, clock: Clock): Hypervisor {
   const channel = new Channel(`unix://${socket}`, { clock });
-  const options = { timeout_ms: TIMEOUT_MS };
+  const options = { timeoutMs: TIMEOUT_MS };
   return {
     async list() {
       const { nodes } = await channel.call(ControlService.listNodes, {}, options);

@@ -52,7 +52,7 @@ await runMain("flotilla-cloud", "Simulates a cloud provider whose instances are 
       tls: autoscalerTls(
         join(flags["data-dir"], "autoscaler"),
         { address: flags.address, port: flags["autoscaler-port"] },
-        { now_ms: deps.clock.now(), random: deps.random },
+        { nowMs: deps.clock.now(), random: deps.random },
       ),
       port: flags.port,
       autoscalerPort: flags["autoscaler-port"],

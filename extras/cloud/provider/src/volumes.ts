@@ -43,17 +43,17 @@ export class Volumes {
   }
 
   /** Creates a volume. Idempotent: an existing volume with this name is returned. */
-  async create({ name, size_bytes, zone = this.defaultZone }: NewVolume): Promise<Volume> {
+  async create({ name, sizeBytes, zone = this.defaultZone }: NewVolume): Promise<Volume> {
     if (!name) throw new CloudError("BadRequest", "a volume needs a name");
-    if (!(size_bytes > 0)) throw new CloudError("BadRequest", "size_bytes must be greater than 0");
+    if (!(sizeBytes > 0)) throw new CloudError("BadRequest", "size_bytes must be greater than 0");
     const same = this.list().find((volume) => volume.name === name);
-    if (same && (same.size_bytes < size_bytes || same.zone !== zone)) {
-      throw new CloudError("Conflict", `there is a volume "${name}" of ${same.size_bytes} bytes in ${same.zone}`);
+    if (same && (same.sizeBytes < sizeBytes || same.zone !== zone)) {
+      throw new CloudError("Conflict", `there is a volume "${name}" of ${same.sizeBytes} bytes in ${same.zone}`);
     }
     if (same) return same;
     const id = `vol-${Buffer.from(this.deps.random.bytes(4)).toString("hex")}`;
     await this.deps.disks.create(id);
-    return this.save({ id, name, size_bytes: Math.ceil(size_bytes / GIB) * GIB, zone, state: "available", instance: "" });
+    return this.save({ id, name, sizeBytes: Math.ceil(sizeBytes / GIB) * GIB, zone, state: "available", instance: "" });
   }
 
   async remove(id: string): Promise<void> {

@@ -7,17 +7,17 @@ import type { Templates } from "./templates.ts";
 /** The settings, named after Karmada's flags. */
 export interface FederationConfig {
   /** How often each cluster's health is checked. */
-  clusterStatusUpdateFrequency_ms: number;
+  clusterStatusUpdateFrequencyMs: number;
   /** How long a cluster must fail before it counts as not ready. */
-  clusterFailureThreshold_ms: number;
+  clusterFailureThresholdMs: number;
   /** How long a cluster that wasn't ready must be healthy before it counts as ready. */
-  clusterSuccessThreshold_ms: number;
+  clusterSuccessThresholdMs: number;
 }
 
 export const defaultConfig: FederationConfig = {
-  clusterStatusUpdateFrequency_ms: 10_000,
-  clusterFailureThreshold_ms: 30_000,
-  clusterSuccessThreshold_ms: 30_000,
+  clusterStatusUpdateFrequencyMs: 10_000,
+  clusterFailureThresholdMs: 30_000,
+  clusterSuccessThresholdMs: 30_000,
 };
 
 /** The dependencies shared by all controllers. */

@@ -14,17 +14,17 @@ const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API of the federation" },
   "cluster-status-update-frequency": {
     type: "duration",
-    default: defaultConfig.clusterStatusUpdateFrequency_ms,
+    default: defaultConfig.clusterStatusUpdateFrequencyMs,
     help: "how often each cluster's health is checked",
   },
   "cluster-failure-threshold": {
     type: "duration",
-    default: defaultConfig.clusterFailureThreshold_ms,
+    default: defaultConfig.clusterFailureThresholdMs,
     help: "how long a cluster must fail before it counts as not ready",
   },
   "cluster-success-threshold": {
     type: "duration",
-    default: defaultConfig.clusterSuccessThreshold_ms,
+    default: defaultConfig.clusterSuccessThresholdMs,
     help: "how long a cluster that wasn't ready must work before it counts as ready",
   },
   "bind-address": { type: "string", default: "127.0.0.1", help: "address of /healthz" },
@@ -42,9 +42,9 @@ await runMain("federation", "Propagates objects to member clusters, and aggregat
   const federation = createFederation(
     { ...deps, client, kinds: () => discoverKinds(rest), connect: (member) => connectRest(deps.clock, member) },
     {
-      clusterStatusUpdateFrequency_ms: flags["cluster-status-update-frequency"],
-      clusterFailureThreshold_ms: flags["cluster-failure-threshold"],
-      clusterSuccessThreshold_ms: flags["cluster-success-threshold"],
+      clusterStatusUpdateFrequencyMs: flags["cluster-status-update-frequency"],
+      clusterFailureThresholdMs: flags["cluster-failure-threshold"],
+      clusterSuccessThresholdMs: flags["cluster-success-threshold"],
     },
   );
   const eventLoop = eventLoopCheck(deps.clock);

@@ -9,10 +9,10 @@ export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluste
   let ok: boolean | undefined;
   return {
     name: "api-probe",
-    watched_ms: 500,
-    idle_ms: 10_000,
+    watchedMs: 500,
+    idleMs: 10_000,
     async poll(cluster) {
-      const start_ms = clock.now();
+      const startMs = clock.now();
       const read = (signal: AbortSignal) => cluster.apiClient().get(Services, "kubernetes", { namespace: "default", signal });
       const succeeded = await withTimeout(clock, TIMEOUT_MS, read).then(
         () => true,
@@ -22,7 +22,7 @@ export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluste
       else unknown.add("objects");
       // A cluster that is being started isn't a failure.
       if (ok !== undefined && ok !== succeeded)
-        live.report({ type: "probe", at: succeeded ? clock.now() : start_ms, probe: "api", ok: succeeded });
+        live.report({ type: "probe", at: succeeded ? clock.now() : startMs, probe: "api", ok: succeeded });
       if (succeeded || ok !== undefined) ok = succeeded;
     },
   };

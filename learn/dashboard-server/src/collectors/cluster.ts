@@ -5,8 +5,8 @@ export function clusterState({ live, unknown, isLocked }: Sources): Collector<An
   let hasResponded = false;
   return {
     name: "cluster",
-    watched_ms: 200,
-    idle_ms: 5000,
+    watchedMs: 200,
+    idleMs: 5000,
     poll({ spec, state, serviceProxy }) {
       hasResponded ||= !unknown.has("objects");
       live.set(`cluster/${spec.name}`, {

@@ -8,7 +8,7 @@ import { RaftTraces } from "../raft-traces.ts";
 
 const TIMEOUT_MS = 1000;
 /** A member on a busy host may time out once. One whose process has exited is detected immediately. */
-const TIMEOUTS_MAX = 1;
+const MAX_TIMEOUTS = 1;
 const ROLES = new Set(["leader", "candidate", "follower"]);
 
 /** Connects to etcd members by node name. */
@@ -24,10 +24,10 @@ interface EtcdCluster {
 }
 
 /** Collects the etcd members, each over its own connection. Members keep a history of their role changes and a Raft trace. */
-export function members({ clock, live, faults, unknown, since_ms }: Sources & { faults: MemberAccess }): Collector<EtcdCluster> {
+export function members({ clock, live, faults, unknown, sinceMs }: Sources & { faults: MemberAccess }): Collector<EtcdCluster> {
   const runner = new PerTargetRunner();
-  const traces = new RaftTraces(live, since_ms);
-  const seen_ms = new Map<string, number>();
+  const traces = new RaftTraces(live, sinceMs);
+  const seenMs = new Map<string, number>();
   /** Consecutive timeouts per member. */
   const timeouts = new Map<string, number>();
 
@@ -35,7 +35,7 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
   const pollUpstream = async (node: string) => {
     const key: Key<"member"> = `member/${node}`;
     const channel = await faults.etcdClient(node);
-    const entry = entryOfStatus(await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }));
+    const entry = entryOfStatus(await channel.call(MaintenanceService.status, {}, { timeoutMs: TIMEOUT_MS }));
     const before = live.get(key);
     live.set(key, entry);
     const { role, term } = entry;
@@ -45,12 +45,12 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
   const pollFlotillaMember = async (node: string, { etcdPeer: member }: Required<MemberAccess>) => {
     const key: Key<"member"> = `member/${node}`;
     const channel = await member(node);
-    const reply = await channel.call(MemberService.getRole, { traceAfter: traces.position(node) }, { timeout_ms: TIMEOUT_MS });
+    const reply = await channel.call(MemberService.getRole, { traceAfter: traces.position(node) }, { timeoutMs: TIMEOUT_MS });
     live.set(key, { ...entryOf(reply), hasTrace: true });
     traces.report(node, reply);
-    const newChanges = reply.changes.filter(({ atMs }) => atMs > (seen_ms.get(node) ?? since_ms));
+    const newChanges = reply.changes.filter(({ atMs }) => atMs > (seenMs.get(node) ?? sinceMs));
     for (const { role, term, atMs: at } of newChanges) live.report({ type: "role-changed", at, member: key, role, term });
-    if (newChanges.length > 0) seen_ms.set(node, newChanges.at(-1)!.atMs);
+    if (newChanges.length > 0) seenMs.set(node, newChanges.at(-1)!.atMs);
   };
 
   const pollMember = async (node: string, isUpstream: boolean) => {
@@ -60,7 +60,7 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
       timeouts.delete(node);
     } catch (error) {
       timeouts.set(node, (timeouts.get(node) ?? 0) + 1);
-      if (error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED && timeouts.get(node)! <= TIMEOUTS_MAX) return;
+      if (error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED && timeouts.get(node)! <= MAX_TIMEOUTS) return;
       const before = live.get(key);
       if (before) live.set(key, { ...before, role: "unreachable" });
     }
@@ -71,8 +71,8 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
 
   return {
     name: "members",
-    watched_ms: 150,
-    idle_ms: 5000,
+    watchedMs: 150,
+    idleMs: 5000,
     poll({ spec }) {
       const nodes = controlPlanesOf(spec).map(({ name }) => name);
       for (const node of nodes) runner.run(node, () => pollMember(node, spec.etcd !== undefined));

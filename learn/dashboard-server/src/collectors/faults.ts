@@ -11,8 +11,8 @@ export type FaultLister = Pick<FaultLeases, "list">;
 export function faultList({ clock, live, faults }: Sources & { faults: { leases: FaultLister } }): Collector<AnyCluster> {
   return {
     name: "faults",
-    watched_ms: 250,
-    idle_ms: 2000,
+    watchedMs: 250,
+    idleMs: 2000,
     async poll() {
       const found = await faults.leases.list();
       const existing = new Set(found.map(({ id }): Key => `fault/${id}`));

@@ -10,12 +10,12 @@ const TIMEOUT_MS = 800;
  * Collects the leaders of the scheduler and the controller manager. Their Leases have the time of the last transition, so infrequent polls
  * suffice.
  */
-export function leaders({ clock, live, since_ms }: Sources): Collector<AnyCluster> {
+export function leaders({ clock, live, sinceMs }: Sources): Collector<AnyCluster> {
   const holders = new Map<string, string>();
   return {
     name: "leaders",
-    watched_ms: 1000,
-    idle_ms: 15_000,
+    watchedMs: 1000,
+    idleMs: 15_000,
     async poll(cluster) {
       const pollLease = async (component: (typeof COMPONENTS)[number], signal: AbortSignal) => {
         const { spec } = await cluster.apiClient().get(Leases, component, { namespace: "kube-system", signal });
@@ -26,7 +26,7 @@ export function leaders({ clock, live, since_ms }: Sources): Collector<AnyCluste
         const node = holder.split("_")[0]!;
         live.set(key, { node, transitions: spec.leaseTransitions ?? 0 });
         const at = Date.parse(spec.acquireTime ?? "");
-        if (holders.get(component) !== holder && at > since_ms) live.report({ type: "leader-changed", at, component, node });
+        if (holders.get(component) !== holder && at > sinceMs) live.report({ type: "leader-changed", at, component, node });
         holders.set(component, holder);
       };
       await withTimeout(clock, TIMEOUT_MS, (signal) => Promise.all(COMPONENTS.map((component) => pollLease(component, signal))));

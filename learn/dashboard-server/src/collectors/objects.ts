@@ -30,8 +30,8 @@ export function objects(sources: Sources): Collector<AnyCluster> {
   };
   return {
     name: "objects",
-    watched_ms: 200,
-    idle_ms: 5000,
+    watchedMs: 200,
+    idleMs: 5000,
     poll(cluster) {
       // A watch stays half-open and silent if its API server is paused or its packets are dropped.
       const now = new Set([...pausedServers(), ...networkFaults()]);

@@ -9,8 +9,8 @@ const TIMEOUT_MS = 10_000;
 export function usage({ nodes }: Sources): Collector<AnyCluster> {
   return {
     name: "usage",
-    watched_ms: 5000,
-    idle_ms: undefined,
+    watchedMs: 5000,
+    idleMs: undefined,
     async poll(cluster) {
       const options = { labelSelector: `!${HOLLOW_LABEL}`, signal: AbortSignal.timeout(TIMEOUT_MS) };
       const { items } = await cluster.apiClient().list(NodeMetricsResource, options);

@@ -29,10 +29,10 @@ test("during a write outage, probes back off, never overlap on one object, and m
     isDisrupted: () => true,
   } as unknown as Sources;
   const probe = writeProbe(sources);
-  const poll = async (for_ms: number) => {
-    for (let passed = 0; passed < for_ms; passed += probe.watched_ms) {
+  const poll = async (forMs: number) => {
+    for (let passed = 0; passed < forMs; passed += probe.watchedMs) {
       await probe.poll({ apiClient: () => client as unknown as ApiClient } as AnyCluster);
-      await clock.advanceAsync(probe.watched_ms);
+      await clock.advanceAsync(probe.watchedMs);
     }
   };
   await poll(1000);
@@ -47,8 +47,8 @@ test("during a write outage, probes back off, never overlap on one object, and m
     reports.map(({ ok }) => ok),
     [false, true],
   );
-  const measured_ms = reports[1]!.at - reports[0]!.at;
-  assert.ok(measured_ms >= DOWN_MS && measured_ms <= DOWN_MS * 1.1 + 2 * probe.watched_ms, `${measured_ms} ms were measured`);
+  const measuredMs = reports[1]!.at - reports[0]!.at;
+  assert.ok(measuredMs >= DOWN_MS && measuredMs <= DOWN_MS * 1.1 + 2 * probe.watchedMs, `${measuredMs} ms were measured`);
   probe.suspend!();
   assert.equal(new Set(deleted).size, deleted.length);
   assert.ok(deleted.length > 1);

@@ -10,7 +10,7 @@ const NORMAL_INTERVAL_MS = 500;
 /** During an outage, the interval between writes is this fraction of its duration so far. */
 const BACKOFF_FRACTION = 1 / 10;
 /** Maximum writes in flight, so that the probe doesn't add significant load. */
-const PENDING_MAX = 20;
+const MAX_PENDING = 20;
 
 /**
  * Measures write outages with small writes to Leases: 2 per second while the dashboard is open, and 20 per second after a fault. If the
@@ -22,7 +22,7 @@ const PENDING_MAX = 20;
 export function writeProbe({ clock, live, isWatched, isDisrupted }: Sources): Collector<AnyCluster> {
   /** Set while the probe is active. */
   let client: ApiClient | undefined;
-  let started_ms = Number.NEGATIVE_INFINITY;
+  let startedMs = Number.NEGATIVE_INFINITY;
   /** All Leases written so far, and whether a write to them is in flight. */
   const leases = new Map<string, boolean>();
   const writes = new OutageDetector((ok, at) => live.report({ type: "probe", at, probe: "writes", ok }));
@@ -37,10 +37,10 @@ export function writeProbe({ clock, live, isWatched, isDisrupted }: Sources): Co
   };
   /** Returns a Lease without a write in flight, or undefined if there is none. */
   const freeLease = () => {
-    for (let n = 1; n <= PENDING_MAX; n++) if (!leases.get(`flotilla-dashboard-${n}`)) return `flotilla-dashboard-${n}`;
+    for (let n = 1; n <= MAX_PENDING; n++) if (!leases.get(`flotilla-dashboard-${n}`)) return `flotilla-dashboard-${n}`;
     return undefined;
   };
-  const interval_ms = () => {
+  const intervalMs = () => {
     if (writes.since !== undefined) return (clock.now() - writes.since) * BACKOFF_FRACTION;
     return isDisrupted() ? 0 : NORMAL_INTERVAL_MS;
   };
@@ -52,16 +52,16 @@ export function writeProbe({ clock, live, isWatched, isDisrupted }: Sources): Co
   };
   return {
     name: "write-probe",
-    watched_ms: 50,
-    idle_ms: 2000,
+    watchedMs: 50,
+    idleMs: 2000,
     poll(cluster) {
       // The recording must contain the end of an outage. Otherwise the dashboard would show writes as unavailable from then on.
       if (!isWatched() && writes.since === undefined) return suspend();
       client = cluster.apiClient();
       writes.check(clock.now());
       const lease = freeLease();
-      if (!lease || clock.monotonic() - started_ms < interval_ms()) return;
-      started_ms = clock.monotonic();
+      if (!lease || clock.monotonic() - startedMs < intervalMs()) return;
+      startedMs = clock.monotonic();
       leases.set(lease, true);
       const attempt = writes.begin(clock.now());
       const api = client;

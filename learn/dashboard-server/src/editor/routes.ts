@@ -10,7 +10,7 @@ import { withoutValues } from "./secrets.ts";
 import { readYaml, writeYaml } from "./yaml-text.ts";
 
 const AS_TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
-const ROWS_MAX = 500;
+const MAX_ROWS = 500;
 
 /**
  * Routes that list, get, edit and create any object. They call the API server, so its validation and errors apply.
@@ -29,7 +29,7 @@ export function editorRoutes(connect: <T>(fn: (api: ApiServer) => Promise<T>) =>
     "GET list": (query) =>
       respond(async (api) => {
         const at = { namespace: query.get("namespace") ?? undefined };
-        return listOf(await api.get<Table>(typeNamed(query.get("type") ?? ""), at, { accept: AS_TABLE, limit: ROWS_MAX }));
+        return listOf(await api.get<Table>(typeNamed(query.get("type") ?? ""), at, { accept: AS_TABLE, limit: MAX_ROWS }));
       }),
     "GET yaml": (query) =>
       respond(async (api) => {

@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 /** Allowed Host headers. Other names are rejected to prevent DNS rebinding. */
 const HOSTS = new Set(["127.0.0.1", "localhost"]);
 const COOKIE = "flotilla";
-const TICKETS_MAX = 10;
+const MAX_TICKETS = 10;
 const HINT = "print the dashboard's link with: flotilla open --print\n";
 
 export interface Rejection {
@@ -36,7 +36,7 @@ export class Authenticator {
 
   /** Registers a single-use token. */
   addTicket(ticket: string): void {
-    this.tickets = [...this.tickets.slice(1 - TICKETS_MAX), ticket];
+    this.tickets = [...this.tickets.slice(1 - MAX_TICKETS), ticket];
   }
 
   /** Returns the response headers that log a browser in, if the request has a valid token. */

@@ -8,9 +8,9 @@ import { sendAsset } from "./assets.ts";
 import { type Authenticator, splitTarget } from "./auth.ts";
 import { HtmlPage, NotFoundError, type RouteHandler } from "./handler.ts";
 
-const BODY_BYTES_MAX = 1024 * 1024;
+const MAX_BODY_BYTES = 1024 * 1024;
 /** Limits WebSocket messages. The largest ones are text pasted into a terminal. */
-const MESSAGE_BYTES_MAX = 1024 * 1024;
+const MAX_MESSAGE_BYTES = 1024 * 1024;
 
 const SECURITY = {
   "content-security-policy": [
@@ -45,7 +45,7 @@ export class HttpServer {
     noServer: true,
     autoPong: false,
     perMessageDeflate: false,
-    maxPayload: MESSAGE_BYTES_MAX,
+    maxPayload: MAX_MESSAGE_BYTES,
   });
 
   constructor(config: HttpServerConfig, log: Logger, host = "127.0.0.1") {
@@ -141,7 +141,7 @@ async function readJson(request: IncomingMessage): Promise<unknown> {
   let size = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > BODY_BYTES_MAX) throw new UsageError("the request is too large");
+    if (size > MAX_BODY_BYTES) throw new UsageError("the request is too large");
     chunks.push(chunk);
   }
   try {

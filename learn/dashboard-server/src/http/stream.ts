@@ -3,7 +3,7 @@ import type { Frame, LiveTable } from "@flotilla/recording";
 import { isTableLocked, redact } from "./redact.ts";
 
 /** Backpressure limit. A browser with more unread data gets no frames until it has caught up, and then the full table. */
-const UNREAD_BYTES_MAX = 4 * 1024 * 1024;
+const MAX_UNREAD_BYTES = 4 * 1024 * 1024;
 
 /** The subset of WebSocket that the stream uses. */
 export interface ViewerSocket {
@@ -55,7 +55,7 @@ export class FrameStream {
     if (this.viewers.size === 0) return;
     const text = JSON.stringify(frame);
     for (const viewer of this.viewers) {
-      if (viewer.socket.bufferedAmount > UNREAD_BYTES_MAX) viewer.isBehind = true;
+      if (viewer.socket.bufferedAmount > MAX_UNREAD_BYTES) viewer.isBehind = true;
       if (!viewer.isBehind) this.write(viewer, text);
     }
   }

@@ -18,7 +18,7 @@ const isControlPlanePod = ({ metadata: { annotations, labels, namespace } }: Pod
 const keyOf = ({ metadata: { namespace, name } }: Pod): Key<"pod"> => `pod/${namespace}/${name}`;
 
 /** With more pods than this, those that don't run on real nodes are unlisted: they have no entry, no events and no recorded versions. */
-const LISTED_MAX = 1000;
+const MAX_LISTED = 1000;
 /** This many pods of each workload are listed in any case. They connect it to its Services. */
 const LISTED_PER_OWNER = 3;
 
@@ -31,7 +31,7 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
     else listedByOwner.delete(owner);
   };
   const mayList = ({ node, owner }: PodEntry): boolean => {
-    if (known.size < LISTED_MAX || (listedByOwner.get(owner) ?? 0) < LISTED_PER_OWNER) return true;
+    if (known.size < MAX_LISTED || (listedByOwner.get(owner) ?? 0) < LISTED_PER_OWNER) return true;
     const entry = live.get<"node">(`node/${node}`);
     return entry !== undefined && entry.pool === undefined;
   };
@@ -79,8 +79,8 @@ function ownerOf(pod: Pod): Key<"workload"> | undefined {
   return `workload/${pod.metadata.namespace}/${kind}/${name}`;
 }
 
-export function podState(pod: Pod, now_ms: number): PodState {
-  const { status, restarts } = summarizePod(pod, now_ms);
+export function podState(pod: Pod, nowMs: number): PodState {
+  const { status, restarts } = summarizePod(pod, nowMs);
   const owner = ownerOf(pod);
   const controller = controllerOf(pod);
   const addresses = pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []);

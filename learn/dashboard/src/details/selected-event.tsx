@@ -33,7 +33,7 @@ export function SelectedEvent() {
   }, [trace]);
   if (!event) return null;
   const first = trace?.steps[0]?.at ?? event.at;
-  const total_ms = Math.max(1, (trace?.steps.at(-1)?.at ?? event.at) - first);
+  const totalMs = Math.max(1, (trace?.steps.at(-1)?.at ?? event.at) - first);
   return (
     <section class="selected-event">
       <button type="button" class="close" aria-label={texts.page.close} onClick={() => (dashboard.event.value = undefined)}>
@@ -58,7 +58,7 @@ export function SelectedEvent() {
                 key={`${step.at} ${step.what} ${step.subject}`}
                 data-marked={component !== undefined && dashboard.marked.value.has(component)}
               >
-                <i style={{ marginLeft: `${((step.at - first) / total_ms) * 100}%` }} />
+                <i style={{ marginLeft: `${((step.at - first) / totalMs) * 100}%` }} />
                 <b>{previous ? `+${texts.duration(step.at - previous.at)}` : ""}</b>
                 <span>
                   {nameOf(step.subject, texts)} {texts.steps[step.what]}

@@ -93,19 +93,19 @@ function Cause({ cause, isMissed }: { cause: Finished["debrief"]["causes"][numbe
 }
 
 /** The learner's actions. Each shows the cluster as it was just before. */
-function History({ drill: { started_ms, debrief } }: { drill: Finished }) {
+function History({ drill: { startedMs, debrief } }: { drill: Finished }) {
   const { selectedTime } = useDashboard();
   const strings = useDrillTexts();
-  const actions: Finished["debrief"]["actions"] = [{ at_ms: started_ms, text: strings.ticketArrived }, ...debrief.actions];
+  const actions: Finished["debrief"]["actions"] = [{ atMs: startedMs, text: strings.ticketArrived }, ...debrief.actions];
   return (
     <section>
       <h4>{strings.whatYouDid}</h4>
       <p class="note">{strings.replayHint}</p>
       <ol class="event-list">
-        {actions.map(({ at_ms, text, failed }, i) => (
+        {actions.map(({ atMs, text, failed }, i) => (
           <li key={i} data-failed={failed}>
-            <button type="button" onClick={() => (selectedTime.value = at_ms)}>
-              <time>{minutesAndSeconds(at_ms - started_ms)}</time> {text} {failed && <small>{strings.failed}</small>}
+            <button type="button" onClick={() => (selectedTime.value = atMs)}>
+              <time>{minutesAndSeconds(atMs - startedMs)}</time> {text} {failed && <small>{strings.failed}</small>}
             </button>
           </li>
         ))}

@@ -12,7 +12,7 @@ const TICK_MS = 500;
 const HURRY_MS = 5 * 60_000;
 
 /** A drill's time and points, and its current stage. */
-export function Drill({ drill, state }: { drill: DrillView; state: DrillsState & { received_ms: number } }) {
+export function Drill({ drill, state }: { drill: DrillView; state: DrillsState & { receivedMs: number } }) {
   const strings = useDrillTexts();
   const { level, topic, exam, seed } = drill;
   const topicTitle = state.topics.find(({ name }) => name === topic)?.title;
@@ -29,7 +29,7 @@ export function Drill({ drill, state }: { drill: DrillView; state: DrillsState &
           {exam ? strings.examDrill(exam.number, exam.count) : strings.level(level)}{" "}
           <small>{[topicTitle, strings.seed(exam?.seed ?? seed)].filter(Boolean).join(" · ")}</small>
         </h3>
-        <Timer drill={drill} received_ms={state.received_ms} />
+        <Timer drill={drill} receivedMs={state.receivedMs} />
         <p>
           <b>{drill.points}</b> <small>{drill.state === "finished" ? strings.points : strings.pointsLeft}</small>
         </p>
@@ -52,18 +52,18 @@ export function Drill({ drill, state }: { drill: DrillView; state: DrillsState &
 }
 
 /** The time spent on a drill, or left in an exam, by the cluster's clock. */
-function Timer({ drill: { state, elapsed_ms, exam }, received_ms }: { drill: DrillView; received_ms: number }) {
+function Timer({ drill: { state, elapsedMs, exam }, receivedMs }: { drill: DrillView; receivedMs: number }) {
   const { deps } = useDashboard();
   const strings = useDrillTexts();
   const [ticks, setTicks] = useState(0);
   const isCountdown = exam !== undefined;
   const isRunning = state !== "finished";
   useEffect(() => (isRunning ? deps.after(TICK_MS, () => setTicks(ticks + 1)) : undefined), [ticks, isRunning]);
-  const passed_ms = isRunning ? Math.max(0, deps.now() - received_ms) : 0;
-  const shown_ms = isCountdown ? Math.max(0, exam.remaining_ms - passed_ms) : elapsed_ms + passed_ms;
+  const passedMs = isRunning ? Math.max(0, deps.now() - receivedMs) : 0;
+  const shownMs = isCountdown ? Math.max(0, exam.remainingMs - passedMs) : elapsedMs + passedMs;
   return (
-    <p role="timer" data-hurry={isCountdown && shown_ms < HURRY_MS}>
-      <b>{minutesAndSeconds(shown_ms)}</b> <small>{isCountdown ? strings.timeLeft : strings.elapsed}</small>
+    <p role="timer" data-hurry={isCountdown && shownMs < HURRY_MS}>
+      <b>{minutesAndSeconds(shownMs)}</b> <small>{isCountdown ? strings.timeLeft : strings.elapsed}</small>
     </p>
   );
 }

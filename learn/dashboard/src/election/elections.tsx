@@ -76,7 +76,7 @@ function Replay({ election, children }: { election: Election; children: Componen
       <Stage step={step} index={playback.index} voters={voters} />
       <div class="story">
         {children}
-        <Player playback={playback} elapsed_ms={step.at - (steps[0]?.at ?? step.at)} />
+        <Player playback={playback} elapsedMs={step.at - (steps[0]?.at ?? step.at)} />
         {isLast && !election.won && <p class="note">{strings.undecided(Math.floor(voters / 2) + 1, voters)}</p>}
         <RaftLogs steps={steps} members={step.members} />
       </div>

@@ -62,8 +62,8 @@ function Member(props: { member: ReplayedMember; at: Point; status: string; vote
   const { election, locale } = useTexts();
   const { name, role, timer, votes, state } = member;
   const milliseconds = (value: number) => Math.round(value).toLocaleString(locale);
-  let detail = timer ? election.timer(milliseconds(timer.elapsed_ms), milliseconds(timer.timeout_ms)) : "";
-  const hasExpired = timer !== undefined && timer.elapsed_ms >= timer.timeout_ms;
+  let detail = timer ? election.timer(milliseconds(timer.elapsedMs), milliseconds(timer.timeoutMs)) : "";
+  const hasExpired = timer !== undefined && timer.elapsedMs >= timer.timeoutMs;
   if (votes.length > 0 && !hasExpired) detail = (role === "candidate" ? election.votes : election.preVotes)(votes.length, voters);
   else if (role === "follower" && state?.vote && state.leader === "") detail = election.votedFor(state.vote);
   const labelY = at.y < SIZE.height / 2 ? -RING_RADIUS - 26 : RING_RADIUS + 19;
@@ -72,12 +72,12 @@ function Member(props: { member: ReplayedMember; at: Point; status: string; vote
       {timer && <circle class="track" r={RING_RADIUS} />}
       {timer && (
         <circle
-          key={timer.timeout_ms}
+          key={timer.timeoutMs}
           class="ring"
           r={RING_RADIUS}
           pathLength={100}
           transform="rotate(-90)"
-          style={{ strokeDasharray: `${(100 * timer.elapsed_ms) / timer.timeout_ms} 100` }}
+          style={{ strokeDasharray: `${(100 * timer.elapsedMs) / timer.timeoutMs} 100` }}
         />
       )}
       <circle class="body" r={BODY_RADIUS} />

@@ -29,24 +29,24 @@ export function drawGrid(
   const pen = { context, layout, selected, colors: { ...health, surface: color("surface"), ink: color("ink"), select: color("blue") } };
   context.font = `11px ${style.fontFamily}`;
   context.textBaseline = "top";
-  const draw = layout.pod_px > 0 ? drawCell : drawTile;
+  const draw = layout.podPx > 0 ? drawCell : drawTile;
   nodes.forEach((node, at) => void draw(pen, node, nodeAt(layout, at), at === cursor || node.key === selected));
 }
 
 /** A node with a dot for each pod. */
 function drawCell({ context, layout, colors, selected }: Pen, node: NodeView, { x, y }: Point, isMarked: boolean): void {
   context.fillStyle = colors.surface;
-  context.fillRect(x, y, layout.width_px, layout.height_px);
+  context.fillRect(x, y, layout.widthPx, layout.heightPx);
   if (isMarked || !isHealthy(node)) {
     context.strokeStyle = isMarked ? colors.select : colors.broken;
     context.lineWidth = 1.5;
-    context.strokeRect(x + 0.75, y + 0.75, layout.width_px - 1.5, layout.height_px - 1.5);
+    context.strokeRect(x + 0.75, y + 0.75, layout.widthPx - 1.5, layout.heightPx - 1.5);
   }
-  if (layout.name_px > 0) {
+  if (layout.namePx > 0) {
     context.fillStyle = isHealthy(node) ? colors.ink : colors.broken;
-    context.fillText(node.name, x + 4, y + 3, layout.width_px - 8);
+    context.fillText(node.name, x + 4, y + 3, layout.widthPx - 8);
   }
-  const side = layout.pod_px - Math.max(1, Math.round(layout.pod_px / 6));
+  const side = layout.podPx - Math.max(1, Math.round(layout.podPx / 6));
   let index = 0;
   const drawDots = (color: string, count: number) => {
     context.fillStyle = color;
@@ -66,7 +66,7 @@ function drawTile({ context, layout, colors, selected }: Pen, node: NodeView, { 
   else if (!isHealthy(node)) context.fillStyle = colors.broken;
   else if (has("waiting") || has("broken")) context.fillStyle = colors.waiting;
   else context.fillStyle = countPods(node) > 0 ? colors.ready : colors.leaving;
-  context.fillRect(x, y, layout.width_px, layout.height_px);
+  context.fillRect(x, y, layout.widthPx, layout.heightPx);
   // Red and green alone look the same to many people.
-  if (!isHealthy(node)) context.clearRect(x + 1, y + 1, layout.width_px - 2, layout.height_px - 2);
+  if (!isHealthy(node)) context.clearRect(x + 1, y + 1, layout.widthPx - 2, layout.heightPx - 2);
 }

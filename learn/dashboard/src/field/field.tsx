@@ -6,7 +6,7 @@ import { partsOf } from "../text/names.ts";
 import { drawGrid } from "./draw.ts";
 import { type GridLayout, gridLayout, heightOf, hitAt } from "./layout.ts";
 
-const ZONE_WIDTH_MIN_PX = 160;
+const MIN_ZONE_WIDTH_PX = 160;
 const ZONE_GAP_PX = 12;
 
 const sumOfPods = (nodes: readonly NodeView[]): number => nodes.reduce((sum, node) => sum + countPods(node), 0);
@@ -15,21 +15,21 @@ const sumOfPods = (nodes: readonly NodeView[]): number => nodes.reduce((sum, nod
 export function NodeGrid({ nodes }: { nodes: readonly NodeView[] }) {
   const texts = useTexts();
   const field = useRef<HTMLDivElement>(null);
-  const [width_px, setWidth] = useState(800);
+  const [widthPx, setWidth] = useState(800);
   useEffect(() => {
     const observer = new ResizeObserver(([entry]) => entry && setWidth(entry.contentRect.width));
     if (field.current) observer.observe(field.current);
     return () => observer.disconnect();
   }, []);
   const zones = [...Map.groupBy(nodes, ({ entry }) => entry.zone ?? "")].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
-  const columns = Math.max(1, Math.min(zones.length, Math.floor((width_px + ZONE_GAP_PX) / (ZONE_WIDTH_MIN_PX + ZONE_GAP_PX))));
+  const columns = Math.max(1, Math.min(zones.length, Math.floor((widthPx + ZONE_GAP_PX) / (MIN_ZONE_WIDTH_PX + ZONE_GAP_PX))));
   const layout = gridLayout({
     nodes: Math.max(...zones.map(([, members]) => members.length)),
     maxPods: nodes.reduce((max, node) => Math.max(max, countPods(node)), 1),
-    width_px: (width_px + ZONE_GAP_PX) / columns - ZONE_GAP_PX,
-    height_px: Math.max(320, innerHeight - 460) / Math.ceil(zones.length / columns),
+    widthPx: (widthPx + ZONE_GAP_PX) / columns - ZONE_GAP_PX,
+    heightPx: Math.max(320, innerHeight - 460) / Math.ceil(zones.length / columns),
   });
-  const hint = layout.pod_px > 0 ? texts.nodes.fleetHint : texts.nodes.tilesHint;
+  const hint = layout.podPx > 0 ? texts.nodes.fleetHint : texts.nodes.tilesHint;
   const hasZones = zones.some(([zone]) => zone !== "");
   return (
     <div class="field" ref={field}>

@@ -20,7 +20,7 @@ export interface Step {
 /** The partition expires after this time, even if the tour is abandoned. */
 const PARTITION_MS = 15 * 60_000;
 /** A member that lags by fewer entries than this has caught up. */
-const LAG_MAX = 20;
+const MAX_LAG = 20;
 const PODS = 3;
 /** Not "web", which the terminal and many tutorials suggest. A user's Deployment of that name would conflict with this one. */
 const NAME = "tour";
@@ -80,7 +80,7 @@ export const STEPS: readonly Step[] = [
     scene: () => ({ off: [] }),
     isShown: ({ leader, last, controlPlanes }, { isolated }) => {
       const node = controlPlanes.find(({ name }) => name === isolated);
-      return leader !== undefined && node?.faults.length === 0 && last - (node.member?.last ?? 0) < LAG_MAX;
+      return leader !== undefined && node?.faults.length === 0 && last - (node.member?.last ?? 0) < MAX_LAG;
     },
   },
 ];

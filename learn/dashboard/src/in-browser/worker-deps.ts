@@ -8,7 +8,7 @@ type Channel = Pick<Worker, "postMessage" | "onmessage">;
 export interface WorkerOptions {
   worker: Channel;
   /** Monotonic real time. */
-  real_ms(): number;
+  realMs(): number;
   /** The Unix time to use until the worker reports its own. */
   now: number;
   begin: Omit<Begin, "kind">;
@@ -26,25 +26,25 @@ export interface WorkerOptions {
  * The worker reports the time four times a second, and the clock is interpolated in between. A late report means that the worker is busy
  * and simulated time is slower, so interpolation is capped.
  */
-const INTERPOLATION_MS_MAX = 250;
+const MAX_INTERPOLATION_MS = 250;
 
 /** Starts the cluster in the worker. */
 export function workerDeps(options: WorkerOptions): Pick<DashboardDeps, "now" | "socket" | "fetch" | "download"> & {
   speedControl: SpeedControl;
   scenario: ScenarioLink;
 } {
-  const { worker, real_ms, now, begin, first, savedPage, address } = options;
+  const { worker, realMs, now, begin, first, savedPage, address } = options;
   const waiting = new Map<number, (response: Response) => void>();
   const sockets = new Map<number, WorkerSocket>();
   const speed = signal(1);
   const reached = signal(1);
   const info = signal<ScenarioLink["info"]["value"]>({});
-  let clock = { cluster_ms: now, real_ms: real_ms() };
+  let clock = { clusterMs: now, realMs: realMs() };
   let id = 0;
   const post = (message: ToWorker) => worker.postMessage(message);
   worker.onmessage = ({ data }: MessageEvent<FromWorker>) => {
     if (data.kind === "time") {
-      clock = { cluster_ms: data.now, real_ms: real_ms() };
+      clock = { clusterMs: data.now, realMs: realMs() };
       speed.value = data.speed;
       reached.value = data.reached;
     } else if (data.kind === "scenario") {
@@ -68,14 +68,14 @@ export function workerDeps(options: WorkerOptions): Pick<DashboardDeps, "now" | 
       post({ kind: "request", id, method, path, ...(typeof body === "string" && { body }) });
     });
   return {
-    now: () => clock.cluster_ms + Math.min(real_ms() - clock.real_ms, INTERPOLATION_MS_MAX) * reached.peek(),
+    now: () => clock.clusterMs + Math.min(realMs() - clock.realMs, MAX_INTERPOLATION_MS) * reached.peek(),
     fetch: request,
     async download(path) {
       const [page, response] = await Promise.all([savedPage(), request(path)]);
       const cluster = await response.text();
       const link = document.createElement("a");
       link.href = URL.createObjectURL(new Blob([page.replace("RECORDING", () => cluster)], { type: "text/html" }));
-      link.download = `cluster-${new Date(clock.cluster_ms).toISOString().slice(0, 19).replaceAll(":", "-")}.html`;
+      link.download = `cluster-${new Date(clock.clusterMs).toISOString().slice(0, 19).replaceAll(":", "-")}.html`;
       link.click();
       URL.revokeObjectURL(link.href);
     },

@@ -12,15 +12,15 @@ export interface Incident {
   /** The faults that are still active. */
   faults?: Key[];
   /** How long the fault lasted. */
-  lasted_ms?: number;
+  lastedMs?: number;
   /** Whether it hit the etcd leader, as far as the events identify it. */
   hitLeader: boolean;
   /** The next etcd leader. */
-  election?: { node: string; after_ms: number; same: boolean };
+  election?: { node: string; afterMs: number; same: boolean };
   /** Schedulers and controller managers that took over. */
-  takeovers: { component: string; node: string; after_ms: number }[];
+  takeovers: { component: string; node: string; afterMs: number }[];
   /** Time until the process restarted. */
-  back_ms?: number;
+  backMs?: number;
   /** The start of the first failed write, and the time of the next successful one. */
   writes?: { from: number; until?: number };
 }
@@ -70,7 +70,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         for (const one of incidents) {
           if (!one.faults?.includes(event.fault)) continue;
           one.faults = one.faults.filter((fault) => fault !== event.fault);
-          if (one.faults.length === 0) one.lasted_ms = event.at - one.at;
+          if (one.faults.length === 0) one.lastedMs = event.at - one.at;
         }
         break;
       case "process-exited": {
@@ -87,7 +87,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         if (!mergeNodeStop(incidents, event)) begin(event.at, "off", [event.node]);
         break;
       case "process-started":
-        if (open && open.back_ms === undefined && open.targets.includes(event.process)) open.back_ms = event.at - open.at;
+        if (open && open.backMs === undefined && open.targets.includes(event.process)) open.backMs = event.at - open.at;
         break;
       case "role-changed": {
         if (event.role !== "leader") break;
@@ -96,7 +96,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         const recent = incidents.filter((one) => !one.election && event.at - one.at <= CONSEQUENCES_MS);
         // If the previous leader is unknown, assume it was the member that was hit last.
         const cause = recent.findLast((one) => one.hitLeader) ?? recent.findLast(hitsEtcd) ?? open;
-        if (cause) cause.election ??= { node, after_ms: event.at - cause.at, same: node === leader };
+        if (cause) cause.election ??= { node, afterMs: event.at - cause.at, same: node === leader };
         leader = node;
         break;
       }
@@ -104,7 +104,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         const { at, component, node } = event;
         const isCause = (incident: Incident) => incident.targets.some((target) => target.endsWith(`/${component}`));
         const cause = incidents.findLast((incident) => at - incident.at <= CONSEQUENCES_MS && isCause(incident)) ?? open;
-        cause?.takeovers.push({ component, node, after_ms: at - cause.at });
+        cause?.takeovers.push({ component, node, afterMs: at - cause.at });
         break;
       }
       case "probe":

@@ -6,21 +6,21 @@ import type { Incident } from "./incidents.ts";
 /** Describes an incident and its effects: "cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms." */
 export function incidentSentences(incident: Incident, texts: Texts): string[] {
   const { incidents, duration } = texts;
-  const { cause, election, writes, targets, takeovers, back_ms, lasted_ms } = incident;
+  const { cause, election, writes, targets, takeovers, backMs, lastedMs } = incident;
   const sentences = [
     cause === "fault"
       ? faultSentence(incident, texts)
       : incidents[cause](texts.list(targets.map((key, at) => (at === 0 ? nameOf : innerNameOf)(key, texts)))),
   ];
-  if (election) sentences.push((election.same ? incidents.ledAgain : incidents.led)(election.node, duration(election.after_ms)));
+  if (election) sentences.push((election.same ? incidents.ledAgain : incidents.led)(election.node, duration(election.afterMs)));
   else if (incident.hitLeader && cause !== "fault") sentences.push(incidents.waiting);
-  for (const { component, node, after_ms } of takeovers.slice(0, 2)) {
-    sentences.push(incidents.component(node, componentName(component, texts), duration(after_ms)));
+  for (const { component, node, afterMs } of takeovers.slice(0, 2)) {
+    sentences.push(incidents.component(node, componentName(component, texts), duration(afterMs)));
   }
   if (writes)
     sentences.push(writes.until === undefined ? incidents.writesUnavailable : incidents.writes(duration(writes.until - writes.from)));
-  if (lasted_ms !== undefined) sentences.push(incidents.lasted(duration(lasted_ms)));
-  if (back_ms !== undefined && sentences.length === 1) sentences.push(incidents.back(duration(back_ms)));
+  if (lastedMs !== undefined) sentences.push(incidents.lasted(duration(lastedMs)));
+  if (backMs !== undefined && sentences.length === 1) sentences.push(incidents.back(duration(backMs)));
   return sentences;
 }
 

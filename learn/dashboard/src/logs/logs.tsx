@@ -6,7 +6,7 @@ import { componentName, nameOf } from "../text/names.ts";
 import { Log } from "./log.tsx";
 
 /** With more pods than this, they are omitted from the list. Their logs are still in their details. */
-const PODS_MAX = 200;
+const MAX_PODS = 200;
 
 /** Several logs side by side, each up to the displayed time. */
 export function Logs() {
@@ -37,7 +37,7 @@ export function Logs() {
                   {componentName(component, texts)}
                 </option>
               ))}
-              {fleet.pods <= PODS_MAX &&
+              {fleet.pods <= MAX_PODS &&
                 pods.map(({ key }) => (
                   <option key={key} value={key} disabled={chosen.includes(key)}>
                     {nameOf(key, texts)}

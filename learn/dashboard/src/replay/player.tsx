@@ -33,8 +33,8 @@ export function usePlayback(sentences: readonly string[], id: string | number): 
   const last = sentences.length - 1;
   const index = Math.max(0, Math.min(position, last));
   const isPlaying = shouldPlay && index < last;
-  const duration_ms = STEP_MS + (sentences[index]?.length ?? 0) * CHARACTER_MS;
-  useEffect(() => (isPlaying ? deps.after(duration_ms, () => setPosition(index + 1)) : undefined), [isPlaying, index]);
+  const durationMs = STEP_MS + (sentences[index]?.length ?? 0) * CHARACTER_MS;
+  useEffect(() => (isPlaying ? deps.after(durationMs, () => setPosition(index + 1)) : undefined), [isPlaying, index]);
   return {
     index,
     sentences,
@@ -50,8 +50,8 @@ export function usePlayback(sentences: readonly string[], id: string | number): 
   };
 }
 
-/** The controls of a replay, and the sentence that explains the current step. @param elapsed_ms the real time since the first step */
-export function Player({ playback, elapsed_ms }: { playback: Playback; elapsed_ms: number }) {
+/** The controls of a replay, and the sentence that explains the current step. @param elapsedMs the real time since the first step */
+export function Player({ playback, elapsedMs }: { playback: Playback; elapsedMs: number }) {
   const { replay, locale } = useTexts();
   const { index, sentences, isPlaying, goTo, toggle } = playback;
   const last = sentences.length - 1;
@@ -86,7 +86,7 @@ export function Player({ playback, elapsed_ms }: { playback: Playback; elapsed_m
       </div>
       <p class="explanation" aria-live="polite" aria-atomic="true">
         <small>
-          {progress} · {replay.elapsed(Math.round(elapsed_ms).toLocaleString(locale))}
+          {progress} · {replay.elapsed(Math.round(elapsedMs).toLocaleString(locale))}
         </small>{" "}
         {sentences[index]}
       </p>

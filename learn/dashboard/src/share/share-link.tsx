@@ -4,7 +4,7 @@ import { PanelHeader } from "../panel/panel-header.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 
 /** Browsers accept much longer URLs, but mail clients and messengers truncate them. */
-const CHARACTERS_MAX = 2000;
+const MAX_CHARACTERS = 2000;
 
 /** Creates a link to a copy of this cluster, with a question for the recipient. */
 export function ShareLink() {
@@ -38,7 +38,7 @@ export function ShareLink() {
       {result && "link" in result && (
         <>
           <p role="status">
-            {playground.copied(result.link.length)} {result.link.length > CHARACTERS_MAX && <Sentence of={playground.long} />}
+            {playground.copied(result.link.length)} {result.link.length > MAX_CHARACTERS && <Sentence of={playground.long} />}
           </p>
           <textarea class="yaml" readOnly aria-label={playground.link} value={result.link} />
           <p>

@@ -11,7 +11,7 @@ export interface ReconnectingSocket {
   close(): void;
 }
 
-const RETRY = { first_ms: 250, last_ms: 4000 };
+const RETRY = { firstMs: 250, lastMs: 4000 };
 
 /** Keeps a WebSocket open, reconnecting with exponential backoff. */
 export function keepConnected(
@@ -21,20 +21,20 @@ export function keepConnected(
   onState: (state: Connection) => void,
   retry = RETRY,
 ): ReconnectingSocket {
-  let wait_ms = retry.first_ms;
+  let waitMs = retry.firstMs;
   let socket: WebSocket;
   let cancel = () => {};
   const connect = () => {
     socket = deps.socket(path);
     socket.onmessage = ({ data }) => {
-      wait_ms = retry.first_ms;
+      waitMs = retry.firstMs;
       onState("open");
       onText(data);
     };
     socket.onclose = () => {
       onState("lost");
-      cancel = deps.after(wait_ms, connect);
-      wait_ms = Math.min(wait_ms * 2, retry.last_ms);
+      cancel = deps.after(waitMs, connect);
+      waitMs = Math.min(waitMs * 2, retry.lastMs);
     };
   };
   connect();

@@ -15,7 +15,7 @@ export interface DrillProblem {
 
 export interface Drills {
   /** The last update, and when it arrived. Undefined until the first one. */
-  state: ReadonlySignal<(DrillsState & { received_ms: number }) | undefined>;
+  state: ReadonlySignal<(DrillsState & { receivedMs: number }) | undefined>;
   /** Why the last command failed. */
   problem: ReadonlySignal<DrillProblem | undefined>;
   /** What the last command has done to the cluster, such as how to undo a restore. */
@@ -47,7 +47,7 @@ export function createDrills(deps: DashboardDeps): Drills {
     const update = JSON.parse(text) as DrillUpdate;
     isPending.value = false;
     if ("drills" in update && (update.drills.drill || update.drills.working)) hasBegun.value = true;
-    if ("drills" in update) state.value = { ...update.drills, received_ms: deps.now() };
+    if ("drills" in update) state.value = { ...update.drills, receivedMs: deps.now() };
     else if ("results" in update) deps.saveFile(update.results.name, update.results.text);
     else if ("notice" in update) notices.value = [...notices.peek(), update.notice];
     else {
@@ -64,7 +64,7 @@ export function createDrills(deps: DashboardDeps): Drills {
     follow(locale) {
       if (connection?.locale === locale) return;
       disconnect();
-      const socket = keepConnected(deps, `drills?language=${locale}`, receive, () => {}, { first_ms: RETRY_MS, last_ms: RETRY_MS });
+      const socket = keepConnected(deps, `drills?language=${locale}`, receive, () => {}, { firstMs: RETRY_MS, lastMs: RETRY_MS });
       connection = { locale, socket };
     },
     leave() {

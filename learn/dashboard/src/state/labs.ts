@@ -44,7 +44,7 @@ export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void):
         else if ("problem" in update) notify({ ok: false, message: update.problem });
         else notify({ ok: true, reply: { command: update.command, message: strings.did[update.done] } });
       };
-      socket = keepConnected(deps, `labs?language=${locale}`, show, () => {}, { first_ms: RETRY_MS, last_ms: RETRY_MS });
+      socket = keepConnected(deps, `labs?language=${locale}`, show, () => {}, { firstMs: RETRY_MS, lastMs: RETRY_MS });
     },
     leave() {
       if (!classroom.peek()?.lab && !classroom.peek()?.working) disconnect();

@@ -226,7 +226,7 @@ export class FakeCluster {
         const [winner = "", voter] = [member, ...world.all("member").flatMap(([key, { role }]) => (role === "follower" ? [key] : []))].map(
           (key) => key.slice("member/".length),
         );
-        const failover = { at, timeout_ms: 110, elected_ms: 183, old: node, winner, term, last: world.get(member)?.last ?? 0 };
+        const failover = { at, timeoutMs: 110, electedMs: 183, old: node, winner, term, last: world.get(member)?.last ?? 0 };
         if (voter) for (const event of fakeElection({ ...failover, voter })) world.emit(event);
         world.later(57, () => world.emit({ type: "probe", probe: "writes", ok: true }));
       });

@@ -18,7 +18,7 @@ const BROKEN = {
   namespace: "default",
   ticket: ["Customers only get an error from `web` since this morning."],
   application: "`web` reads from `redis`. Keep its data.",
-  elapsed_ms: ELAPSED_MS,
+  elapsedMs: ELAPSED_MS,
   points: 90,
   hints: ["Does the Service have endpoints?"],
   hasMoreHints: true,
@@ -64,14 +64,14 @@ export class FakeDrills {
   }
 
   start(): void {
-    this.set({ ...BROKEN, started_ms: this.now() - ELAPSED_MS });
+    this.set({ ...BROKEN, startedMs: this.now() - ELAPSED_MS });
   }
 
   giveUp(): void {
-    const started_ms = this.now() - ELAPSED_MS;
-    const actions = [{ at_ms: started_ms + 95_000, text: "delete pods/redis-7d4b9c6f5-zq29j -n default" }];
+    const startedMs = this.now() - ELAPSED_MS;
+    const actions = [{ atMs: startedMs + 95_000, text: "delete pods/redis-7d4b9c6f5-zq29j -n default" }];
     const debrief = { causes: [CAUSE], wrongChoices: [], actions };
-    this.set({ ...BROKEN, started_ms, points: 0, state: "finished", outcome: "gave-up", debrief });
+    this.set({ ...BROKEN, startedMs, points: 0, state: "finished", outcome: "gave-up", debrief });
   }
 
   private set(drill: DrillView | undefined): void {

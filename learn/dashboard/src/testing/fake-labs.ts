@@ -28,8 +28,8 @@ export class FakeLabs {
   private readonly viewers = new Map<WebSocket, Language>();
   private student = "ana";
   private entries: Entry[] = [];
-  private seen: Omit<Observation, "at_ms"> = { objects: {} };
-  private at_ms = 0;
+  private seen: Omit<Observation, "atMs"> = { objects: {} };
+  private atMs = 0;
 
   connect(socket: WebSocket, language: Language): void {
     this.viewers.set(socket, language);
@@ -41,8 +41,8 @@ export class FakeLabs {
   /** Starts or stops the lab, like a CLI command in another terminal. */
   start(): void {
     const { name, spec } = LAB;
-    this.at_ms = 0;
-    this.entries = [{ at_ms: 0, type: "started", run: "1", lab: name, student: this.student, values: valuesFor(name, spec, this.student) }];
+    this.atMs = 0;
+    this.entries = [{ atMs: 0, type: "started", run: "1", lab: name, student: this.student, values: valuesFor(name, spec, this.student) }];
     this.poll();
   }
   stop(): void {
@@ -58,10 +58,10 @@ export class FakeLabs {
 
   private execute(command: LabCommand): void {
     if (command.action === "answer")
-      this.entries.push({ at_ms: this.at_ms, type: "answered", question: command.question, value: command.value });
+      this.entries.push({ atMs: this.atMs, type: "answered", question: command.question, value: command.value });
     else if (command.action === "hint") {
       const step = LAB.spec.steps[replay(LAB, this.entries).step]!;
-      this.entries.push({ at_ms: this.at_ms, type: "hinted", step: step.name });
+      this.entries.push({ atMs: this.atMs, type: "hinted", step: step.name });
     } else if (command.action === "student") this.student = command.name;
     else if (command.action === "results")
       this.broadcast({ results: { name: `labs-${this.student}.json`, text: JSON.stringify(this.entries) } });
@@ -76,8 +76,8 @@ export class FakeLabs {
   private poll(): void {
     // Each observation records at most one fact if the next one depends on time.
     while (this.entries.length > 0) {
-      this.at_ms += STEP_MS;
-      const found = advance(LAB, replay(LAB, this.entries), { at_ms: this.at_ms, ...this.seen });
+      this.atMs += STEP_MS;
+      const found = advance(LAB, replay(LAB, this.entries), { atMs: this.atMs, ...this.seen });
       if (found.length === 0) break;
       this.entries.push(...found);
     }

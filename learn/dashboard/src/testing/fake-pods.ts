@@ -85,9 +85,9 @@ export class FakePods {
     const service: Key<"service"> = `service/default/${appOf(pod)}`;
     const begin = world.now;
     const steps: Trace["steps"] = [{ at: begin, what: "created", subject: pod }];
-    const step = (after_ms: number, what: Trace["steps"][number]["what"], run: () => void) => {
-      steps.push({ at: begin + after_ms, what, subject: what === "endpoint" ? service : pod, ...(what !== "endpoint" && { node }) });
-      world.later(after_ms, run);
+    const step = (afterMs: number, what: Trace["steps"][number]["what"], run: () => void) => {
+      steps.push({ at: begin + afterMs, what, subject: what === "endpoint" ? service : pod, ...(what !== "endpoint" && { node }) });
+      world.later(afterMs, run);
     };
     world.emit({ type: "pod-created", pod, owner: `workload/default/Deployment/${appOf(pod)}` });
     this.count(appOf(pod));

@@ -103,7 +103,7 @@ class World {
   readonly startedAt: number;
   readonly events: ClusterEvent[] = [];
   private readonly past: { at: number; table: Table }[] = [];
-  private readonly tables_max: number;
+  private readonly maxTables: number;
   private readonly streams = new Set<WebSocket>();
   private readonly timer: NodeJS.Timeout | undefined;
   private fakeTime: number | undefined;
@@ -113,7 +113,7 @@ class World {
     this.startedAt = this.now();
     this.cluster = new FakeCluster(this.startedAt, size);
     this.drills = new FakeDrills(this.cluster, () => this.now());
-    this.tables_max = TABLES / Math.ceil(size.workers / 50);
+    this.maxTables = TABLES / Math.ceil(size.workers / 50);
     if (start === undefined) this.timer = setInterval(() => this.step(), FRAME_MS);
   }
 
@@ -133,7 +133,7 @@ class World {
     const frame = this.cluster.step(this.now());
     this.events.push(...frame.events);
     this.past.push({ at: frame.at, table: this.cluster.table });
-    if (this.past.length > this.tables_max) this.past.shift();
+    if (this.past.length > this.maxTables) this.past.shift();
     for (const socket of this.streams) socket.send(JSON.stringify(frame));
   }
 

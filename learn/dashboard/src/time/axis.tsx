@@ -20,13 +20,13 @@ const SMOOTH_MS = 60;
 const REDUCED_MOTION_MS = 1000;
 
 interface Size {
-  width_px: number;
-  row_px: number;
+  widthPx: number;
+  rowPx: number;
 }
 
 /** The visible time range. */
 interface Timeline extends Size {
-  span_ms: number;
+  spanMs: number;
   now(): number;
   view(): View;
   marks(): Mark[];
@@ -34,15 +34,15 @@ interface Timeline extends Size {
   goTo(at: number): void;
 }
 
-function timelineOf(dashboard: Dashboard, span_ms: number, size: Size): Timeline {
+function timelineOf(dashboard: Dashboard, spanMs: number, size: Size): Timeline {
   const now = () => dashboard.deps.now();
-  const view = (): View => ({ at: dashboard.selectedTime.peek() ?? now(), span_ms, width_px: size.width_px });
+  const view = (): View => ({ at: dashboard.selectedTime.peek() ?? now(), spanMs, widthPx: size.widthPx });
   return {
     ...size,
-    span_ms,
+    spanMs,
     now,
     view,
-    marks: () => marksOf(dashboard.events.between(timeOf(view(), 0) - span_ms, timeOf(view(), size.width_px) + 1)),
+    marks: () => marksOf(dashboard.events.between(timeOf(view(), 0) - spanMs, timeOf(view(), size.widthPx) + 1)),
     goTo(at) {
       dashboard.selectedTime.value = at >= now() - 20 ? dashboard.end : Math.max(at, dashboard.start.peek());
     },
@@ -54,24 +54,24 @@ export function Axis() {
   const dashboard = useDashboard();
   const texts = useTexts();
   const canvas = useRef<HTMLCanvasElement>(null);
-  const [span_ms, setSpan] = useState(INITIAL_SPAN_MS);
+  const [spanMs, setSpan] = useState(INITIAL_SPAN_MS);
   const isExpanded = useIsExpanded();
   const size = useSize(canvas);
-  const timeline = timelineOf(dashboard, span_ms, size);
+  const timeline = timelineOf(dashboard, spanMs, size);
   const { view, goTo, now } = timeline;
-  const zoom = (factor: number) => setSpan(zoomed(span_ms, factor));
+  const zoom = (factor: number) => setSpan(zoomed(spanMs, factor));
   useDrawing(canvas, timeline, size, isExpanded);
-  useEffect(() => dashboard.loadSince(timeOf(view(), 0) - span_ms), [span_ms, dashboard.selectedTime.value]);
+  useEffect(() => dashboard.loadSince(timeOf(view(), 0) - spanMs), [spanMs, dashboard.selectedTime.value]);
   return (
     <section class="axis" aria-label={texts.axis.title} data-expanded={isExpanded}>
       <Controls
         isExpanded={isExpanded}
         goTo={goTo}
         zoom={zoom}
-        shown={() => [timeOf(view(), 0), Math.min(now(), timeOf(view(), size.width_px))]}
+        shown={() => [timeOf(view(), 0), Math.min(now(), timeOf(view(), size.widthPx))]}
       />
       <div class="timeline-rows" hidden={!isExpanded}>
-        <ol class="rows" style={{ lineHeight: `${size.row_px}px`, paddingTop: `${RULER_PX}px` }}>
+        <ol class="rows" style={{ lineHeight: `${size.rowPx}px`, paddingTop: `${RULER_PX}px` }}>
           {ROWS.map((row) => (
             <li key={row}>{texts.axis.rows[row]}</li>
           ))}
@@ -104,12 +104,12 @@ function useIsExpanded(): boolean {
 
 /** Follows the size of the canvas, and chooses the height of its rows. */
 function useSize(canvas: RefObject<HTMLCanvasElement | null>): Size {
-  const [size, setSize] = useState<Size>({ width_px: 800, row_px: 16 });
+  const [size, setSize] = useState<Size>({ widthPx: 800, rowPx: 16 });
   useEffect(() => {
     const observer = new ResizeObserver(([entry]) => {
-      const width_px = entry?.contentRect.width;
-      if (!width_px) return; // the timeline is collapsed
-      setSize({ width_px, row_px: innerHeight < 700 || width_px < 500 ? 14 : 16 });
+      const widthPx = entry?.contentRect.width;
+      if (!widthPx) return; // the timeline is collapsed
+      setSize({ widthPx, rowPx: innerHeight < 700 || widthPx < 500 ? 14 : 16 });
     });
     const parent = canvas.current?.parentElement;
     if (parent) observer.observe(parent);
@@ -119,7 +119,7 @@ function useSize(canvas: RefObject<HTMLCanvasElement | null>): Size {
 }
 
 /** Redraws the timeline on every change. @param size keeps its identity until the size changes */
-function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now, marks }: Timeline, size: Size, isExpanded: boolean): void {
+function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { spanMs, now, marks }: Timeline, size: Size, isExpanded: boolean): void {
   const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
@@ -133,8 +133,8 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
       void dashboard.eventsVersion.value; // subscribe to new events
       if (!canvas.current) return;
       drawAxis(canvas.current, {
-        view: { at: dashboard.selectedTime.value ?? now(), span_ms, width_px: size.width_px },
-        row_px: size.row_px,
+        view: { at: dashboard.selectedTime.value ?? now(), spanMs, widthPx: size.widthPx },
+        rowPx: size.rowPx,
         marks: marks(),
         now: now(),
         texts,
@@ -145,20 +145,18 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
     };
     const stop = effect(draw);
     // The live timeline also scrolls by itself: one pixel at a time, with a capped frame rate.
-    const pause_ms = matchMedia("(prefers-reduced-motion: reduce)").matches
-      ? REDUCED_MOTION_MS
-      : Math.max(SMOOTH_MS, span_ms / size.width_px);
+    const pauseMs = matchMedia("(prefers-reduced-motion: reduce)").matches ? REDUCED_MOTION_MS : Math.max(SMOOTH_MS, spanMs / size.widthPx);
     let cancel = () => {};
     const move = () => {
       if (dashboard.selectedTime.peek() === undefined && !document.hidden) untracked(draw);
-      cancel = dashboard.deps.after(pause_ms, move);
+      cancel = dashboard.deps.after(pauseMs, move);
     };
     move();
     return () => {
       stop();
       cancel();
     };
-  }, [span_ms, size, texts, theme, isDark, isExpanded]);
+  }, [spanMs, size, texts, theme, isDark, isExpanded]);
 }
 
 interface CanvasProps {
@@ -169,31 +167,31 @@ interface CanvasProps {
 
 /** The canvas and its pointer handlers. */
 function Canvas({ canvas, timeline, zoom }: CanvasProps) {
-  const { span_ms, width_px, row_px, view, marks, goTo } = timeline;
+  const { spanMs, widthPx, rowPx, view, marks, goTo } = timeline;
   const dashboard = useDashboard();
   const texts = useTexts();
   const [tip, setTip] = useState<TipProps>();
   const drag = useRef<{ x: number; at: number; moved: boolean } | undefined>(undefined);
   const markAt = (event: MouseEvent) => {
-    const row = ROWS[Math.floor((event.offsetY - RULER_PX) / row_px)];
-    return row && markNear(marks(), row, timeOf(view(), event.offsetX), (HIT_RADIUS_PX * span_ms) / width_px);
+    const row = ROWS[Math.floor((event.offsetY - RULER_PX) / rowPx)];
+    return row && markNear(marks(), row, timeOf(view(), event.offsetX), (HIT_RADIUS_PX * spanMs) / widthPx);
   };
   const move = (event: MouseEvent) => {
     const from = drag.current;
     if (from && (from.moved || Math.abs(event.offsetX - from.x) > CLICK_PX)) {
       from.moved = true;
       setTip(undefined);
-      goTo(from.at - ((event.offsetX - from.x) / width_px) * span_ms);
+      goTo(from.at - ((event.offsetX - from.x) / widthPx) * spanMs);
     } else if (!from) {
       const mark = markAt(event);
-      setTip(mark && { x: event.offsetX, y: event.offsetY, width_px, text: eventSentence(mark.event, texts) });
+      setTip(mark && { x: event.offsetX, y: event.offsetY, widthPx, text: eventSentence(mark.event, texts) });
     }
   };
   return (
     <div class="canvas" aria-hidden="true">
       <canvas
         ref={canvas}
-        style={{ height: `${RULER_PX + ROWS.length * row_px}px` }}
+        style={{ height: `${RULER_PX + ROWS.length * rowPx}px` }}
         onPointerDown={(event) => {
           drag.current = { x: event.offsetX, at: view().at, moved: false };
           event.currentTarget.setPointerCapture(event.pointerId);
@@ -209,7 +207,7 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
         onPointerLeave={() => setTip(undefined)}
         onWheel={(event) => {
           event.preventDefault();
-          if (Math.abs(event.deltaX) > Math.abs(event.deltaY)) goTo(view().at + (event.deltaX / width_px) * span_ms);
+          if (Math.abs(event.deltaX) > Math.abs(event.deltaY)) goTo(view().at + (event.deltaX / widthPx) * spanMs);
           else zoom(1.0015 ** event.deltaY);
         }}
       />
@@ -221,13 +219,13 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
 interface TipProps {
   x: number;
   y: number;
-  width_px: number;
+  widthPx: number;
   text: string;
 }
 
 /** A tooltip, on the side with more space. */
-function Tip({ x, y, width_px, text }: TipProps) {
-  const side = x > width_px / 2 ? { right: `${width_px - x + 10}px` } : { left: `${x + 10}px` };
+function Tip({ x, y, widthPx, text }: TipProps) {
+  const side = x > widthPx / 2 ? { right: `${widthPx - x + 10}px` } : { left: `${x + 10}px` };
   return (
     <span class="tip" style={{ ...side, top: `${y - 30}px` }}>
       {text}

@@ -10,7 +10,7 @@ const BAR_PX = 3;
 
 export interface AxisScene {
   view: View;
-  row_px: number;
+  rowPx: number;
   marks: readonly Mark[];
   selectedEvent?: Mark["event"];
   trace?: Trace;
@@ -23,15 +23,15 @@ type Colors = Record<"ink" | "soft" | "line" | "faint" | "fault" | "flag" | "blu
 
 /** Draws the timeline. Stateless: all positions are derived from the view. */
 export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
-  const { view, row_px, marks, now, compared } = scene;
+  const { view, rowPx, marks, now, compared } = scene;
   const context = canvas.getContext("2d");
   if (!context) return;
-  const height = RULER_PX + ROWS.length * row_px;
-  const width_px = Math.round(view.width_px * devicePixelRatio);
-  const height_px = Math.round(height * devicePixelRatio);
-  if (canvas.width !== width_px || canvas.height !== height_px) Object.assign(canvas, { width: width_px, height: height_px });
+  const height = RULER_PX + ROWS.length * rowPx;
+  const widthPx = Math.round(view.widthPx * devicePixelRatio);
+  const heightPx = Math.round(height * devicePixelRatio);
+  if (canvas.width !== widthPx || canvas.height !== heightPx) Object.assign(canvas, { width: widthPx, height: heightPx });
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
-  context.clearRect(0, 0, view.width_px, height);
+  context.clearRect(0, 0, view.widthPx, height);
   const style = getComputedStyle(canvas);
   context.font = `11px ${style.fontFamily}`;
   context.textBaseline = "middle";
@@ -55,28 +55,28 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
   line(headOf(view), colors.ink, 2);
 }
 
-function drawGrid(context: CanvasRenderingContext2D, { view, row_px, texts }: AxisScene, colors: Colors, height: number): void {
+function drawGrid(context: CanvasRenderingContext2D, { view, rowPx, texts }: AxisScene, colors: Colors, height: number): void {
   context.fillStyle = colors.faint;
-  for (const at of ROWS.keys()) context.fillRect(0, RULER_PX + (at + 1) * row_px - 1, view.width_px, 1);
+  for (const at of ROWS.keys()) context.fillRect(0, RULER_PX + (at + 1) * rowPx - 1, view.widthPx, 1);
   for (const tick of ticksOf(view)) {
     const x = Math.round(xOf(view, tick));
     context.fillStyle = colors.faint;
     context.fillRect(x, RULER_PX - 4, 1, height);
     context.fillStyle = colors.soft;
     const label = tick % 1000 === 0 ? shortTime(tick, texts.locale) : clockTime(tick, texts.locale).slice(3);
-    if (x + 4 + label.length * CHAR_WIDTH_PX <= view.width_px) context.fillText(label, x + 4, RULER_PX / 2);
+    if (x + 4 + label.length * CHAR_WIDTH_PX <= view.widthPx) context.fillText(label, x + 4, RULER_PX / 2);
   }
 }
 
 function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScene, colors: Colors, labelEnds: Map<string, number>): void {
-  const { view, row_px } = scene;
+  const { view, rowPx } = scene;
   const x = xOf(view, mark.at);
   const end = mark.until === undefined ? x + 2 : Math.max(x + 2, xOf(view, Math.min(mark.until, scene.now)));
-  if (end < 0 || x > view.width_px) return;
-  const bottom = RULER_PX + (ROWS.indexOf(mark.row) + 1) * row_px - 1;
+  if (end < 0 || x > view.widthPx) return;
+  const bottom = RULER_PX + (ROWS.indexOf(mark.row) + 1) * rowPx - 1;
   // Bars are thin, to leave space for labels above them.
-  const height = mark.until === undefined ? Math.max(2, (row_px - 3) * mark.height) : BAR_PX;
-  context.fillRect(Math.max(x, -1), bottom - height, Math.min(end, view.width_px + 1) - Math.max(x, -1), height);
+  const height = mark.until === undefined ? Math.max(2, (rowPx - 3) * mark.height) : BAR_PX;
+  context.fillRect(Math.max(x, -1), bottom - height, Math.min(end, view.widthPx + 1) - Math.max(x, -1), height);
   if (mark.event === scene.selectedEvent) {
     context.strokeStyle = colors.blue;
     context.lineWidth = 2;
@@ -86,16 +86,16 @@ function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScen
   if (!mark.label || start < (labelEnds.get(mark.row) ?? 0)) return;
   const fill = context.fillStyle;
   context.fillStyle = colors.ink;
-  context.fillText(mark.label, start, bottom - row_px / 2);
+  context.fillText(mark.label, start, bottom - rowPx / 2);
   context.fillStyle = fill;
   labelEnds.set(mark.row, start + mark.label.length * CHAR_WIDTH_PX + 6);
 }
 
 /** Connects the steps of a trace across rows. */
-function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, row_px, texts }: AxisScene, colors: Colors): void {
+function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, rowPx, texts }: AxisScene, colors: Colors): void {
   const points = steps.map((step) => ({
     x: xOf(view, step.at),
-    y: RULER_PX + (ROWS.indexOf(rowOfStep(step)) + 0.5) * row_px,
+    y: RULER_PX + (ROWS.indexOf(rowOfStep(step)) + 0.5) * rowPx,
     at: step.at,
   }));
   context.strokeStyle = context.fillStyle = colors.blue;

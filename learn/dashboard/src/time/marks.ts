@@ -88,10 +88,10 @@ export const rowOfStep = ({ what }: TraceStep): TimelineRow =>
   what === "received" || what === "written" ? "requests" : what === "endpoint" ? "endpoints" : "pods";
 
 /** The mark nearest to a timestamp in a row, if one is near enough. Labeled and bad marks are preferred, as they are drawn over others. */
-export function markNear(marks: readonly Mark[], row: EventRow, at: number, tolerance_ms: number): Mark | undefined {
+export function markNear(marks: readonly Mark[], row: EventRow, at: number, toleranceMs: number): Mark | undefined {
   const distance = (mark: Mark) => {
     const outside = Math.max(mark.at - at, at - (mark.until ?? mark.at), 0);
-    return outside > tolerance_ms ? Number.POSITIVE_INFINITY : outside + (mark.tone === "plain" ? tolerance_ms / 4 : 0);
+    return outside > toleranceMs ? Number.POSITIVE_INFINITY : outside + (mark.tone === "plain" ? toleranceMs / 4 : 0);
   };
   let best: Mark | undefined;
   for (const mark of marks) {

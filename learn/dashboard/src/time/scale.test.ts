@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { headOf, ticksOf, timeOf, type View, xOf, zoomed } from "./scale.ts";
 
-const view: View = { at: 100_000, span_ms: 60_000, width_px: 1000 };
+const view: View = { at: 100_000, spanMs: 60_000, widthPx: 1000 };
 
 test("the displayed time is at the playhead, and xOf and timeOf are inverses", () => {
   assert.equal(xOf(view, 100_000), headOf(view));
@@ -11,7 +11,7 @@ test("the displayed time is at the playhead, and xOf and timeOf are inverses", (
 
 test("ticks are at round times and don't overlap", () => {
   assert.deepEqual(ticksOf(view), [50_000, 60_000, 70_000, 80_000, 90_000, 100_000]);
-  assert.ok(ticksOf({ ...view, span_ms: 86_400_000 }).length <= 12);
+  assert.ok(ticksOf({ ...view, spanMs: 86_400_000 }).length <= 12);
 });
 
 test("zoom is clamped in both directions", () => {

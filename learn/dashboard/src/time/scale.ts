@@ -4,18 +4,18 @@ export interface View {
   /** The time at the playhead. */
   at: number;
   /** Time from the left to the right end. */
-  span_ms: number;
-  width_px: number;
+  spanMs: number;
+  widthPx: number;
 }
 
 const PLAYHEAD_FRACTION = 0.9;
 const SHORTEST_MS = 500;
 const LONGEST_MS = 24 * 3_600_000;
 
-export const headOf = ({ width_px }: View): number => Math.round(width_px * PLAYHEAD_FRACTION);
-export const xOf = (view: View, at: number): number => headOf(view) + ((at - view.at) / view.span_ms) * view.width_px;
-export const timeOf = (view: View, x: number): number => view.at + ((x - headOf(view)) / view.width_px) * view.span_ms;
-export const zoomed = (span_ms: number, factor: number): number => Math.min(LONGEST_MS, Math.max(SHORTEST_MS, span_ms * factor));
+export const headOf = ({ widthPx }: View): number => Math.round(widthPx * PLAYHEAD_FRACTION);
+export const xOf = (view: View, at: number): number => headOf(view) + ((at - view.at) / view.spanMs) * view.widthPx;
+export const timeOf = (view: View, x: number): number => view.at + ((x - headOf(view)) / view.widthPx) * view.spanMs;
+export const zoomed = (spanMs: number, factor: number): number => Math.min(LONGEST_MS, Math.max(SHORTEST_MS, spanMs * factor));
 
 const STEPS_MS = [
   50, 100, 200, 500, 1000, 2000, 5000, 10_000, 15_000, 30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000, 3_600_000, 10_800_000,
@@ -24,8 +24,8 @@ const TICK_PX = 90;
 
 /** Round timestamps for the axis labels. */
 export function ticksOf(view: View): number[] {
-  const minStep = (view.span_ms / view.width_px) * TICK_PX;
+  const minStep = (view.spanMs / view.widthPx) * TICK_PX;
   const step = STEPS_MS.find((candidate) => candidate >= minStep) ?? STEPS_MS.at(-1)!;
   const first = Math.ceil(timeOf(view, 0) / step) * step;
-  return Array.from({ length: Math.max(0, Math.floor((timeOf(view, view.width_px) - first) / step) + 1) }, (_, at) => first + at * step);
+  return Array.from({ length: Math.max(0, Math.floor((timeOf(view, view.widthPx) - first) / step) + 1) }, (_, at) => first + at * step);
 }

@@ -29,7 +29,7 @@ function EvidenceList({ of }: { of: Evidence }) {
       {of.map((one) => (
         <li key={`${one.kind} ${one.name} ${one.text}`}>
           {why.evidence[one.kind]} <b>{one.name}</b>
-          {one.at_ms != null && `, ${clockTime(one.at_ms, locale)}`}: {one.text}
+          {one.atMs != null && `, ${clockTime(one.atMs, locale)}`}: {one.text}
         </li>
       ))}
     </ul>

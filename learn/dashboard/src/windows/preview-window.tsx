@@ -61,8 +61,8 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
       // Like a browser, this guesses the type if the server doesn't name it.
       show(frame.current, body, headers["content-type"]?.startsWith("text/html") ?? /^\s*</.test(body));
       setStatus(texts.status(page.status));
-      const refresh_s = Number.parseInt(headers["refresh"] ?? "", 10);
-      if (refresh_s > 0) after(refresh_s * 1000, () => isCurrent && void load());
+      const refreshSeconds = Number.parseInt(headers["refresh"] ?? "", 10);
+      if (refreshSeconds > 0) after(refreshSeconds * 1000, () => isCurrent && void load());
     };
     const follow = (event: MouseEvent) => {
       // The target belongs to the frame, so it isn't an instance of this window's Element.

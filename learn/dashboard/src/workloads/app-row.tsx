@@ -5,7 +5,7 @@ import { podState } from "../state/fleet.ts";
 import { nameOf, partsOf, podStatus } from "../text/names.ts";
 import type { App, AppPod, AppService, PodGroup } from "./apps.ts";
 
-const PODS_MAX = 12;
+const MAX_PODS = 12;
 
 type Health = "ready" | "waiting" | "broken" | "idle";
 
@@ -60,7 +60,7 @@ export function AppRow({ app, follow }: { app: App; follow: (() => void) | undef
 function Group({ group: { replicaSet, pods }, isOwned }: { group: PodGroup; isOwned: boolean }) {
   const { workloads: strings } = useTexts();
   // If there are too many pods, those that need attention are shown.
-  const shown = pods.length > PODS_MAX ? [...pods].sort((a, b) => Number(a.entry.ready) - Number(b.entry.ready)).slice(0, PODS_MAX) : pods;
+  const shown = pods.length > MAX_PODS ? [...pods].sort((a, b) => Number(a.entry.ready) - Number(b.entry.ready)).slice(0, MAX_PODS) : pods;
   // In a large cluster, most of a ReplicaSet's pods are unlisted.
   const more = Math.max(pods.length, replicaSet?.entry.ready ?? 0) - shown.length;
   return (

@@ -51,7 +51,7 @@ function Lanes({ request, steps }: { request: RequestServed; steps: readonly Pat
   const current = steps[playback.index];
   return (
     <>
-      <Player playback={playback} elapsed_ms={Math.max(...steps.slice(0, playback.index + 1).map(({ at }) => at)) - start} />
+      <Player playback={playback} elapsedMs={Math.max(...steps.slice(0, playback.index + 1).map(({ at }) => at)) - start} />
       <ul class="actors">
         {ACTORS.map((actor) => (
           <li key={actor} data-current={actor === current?.actor}>

@@ -6,7 +6,7 @@ import { AppRow } from "./app-row.tsx";
 import { appsOf } from "./apps.ts";
 import { RequestPath } from "./request-path.tsx";
 
-const APPS_MAX = 50;
+const MAX_APPS = 50;
 const EXAMPLE = "kubectl create deployment hello --image=nginx --replicas=3\nkubectl expose deployment hello --port=80";
 
 /** Each workload with its ReplicaSets, its pods, and the Services that send them traffic. */
@@ -47,12 +47,12 @@ export function Workloads() {
         </div>
       )}
       <ul>
-        {apps.slice(0, APPS_MAX).map((app) => {
+        {apps.slice(0, MAX_APPS).map((app) => {
           const request = app.workload && lastWrites.get(app.workload.key);
           return <AppRow key={app.id} app={app} follow={request && (() => setFollowed(request))} />;
         })}
       </ul>
-      {apps.length > APPS_MAX && <p class="note">{editor.more(APPS_MAX)}</p>}
+      {apps.length > MAX_APPS && <p class="note">{editor.more(MAX_APPS)}</p>}
     </section>
   );
 }

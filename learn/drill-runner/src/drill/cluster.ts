@@ -35,7 +35,7 @@ async function list({ api, deps }: LabEnvironment, type: ResourceType<unknown>, 
 
 /** Retries briefly, because an API server may just be restarting. @throws DrillError if the API is unavailable */
 export function takeInventory(lab: LabEnvironment): Promise<Inventory> {
-  return retry(lab.deps.clock, { timeout_ms: RETRY_TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS }, async () => {
+  return retry(lab.deps.clock, { timeoutMs: RETRY_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS }, async () => {
     const lists = await Promise.all(INVENTORIED.map(async (type) => [type.resource, await list(lab, type)] as const));
     return inventoryOf(new Map(lists));
   }).catch((error: Error) => {
@@ -71,8 +71,8 @@ async function checkHealth(lab: LabEnvironment, clusterUid: string | undefined):
 }
 
 /** Waits until all components run, and all nodes and system pods are Ready. Resolves to what is still wrong, or to undefined. */
-export const awaitHealth = (lab: LabEnvironment, timeout_ms: number, clusterUid?: string): Promise<string | undefined> =>
-  retry(lab.deps.clock, { timeout_ms, interval_ms: POLL_INTERVAL_MS }, () => checkHealth(lab, clusterUid)).then(
+export const awaitHealth = (lab: LabEnvironment, timeoutMs: number, clusterUid?: string): Promise<string | undefined> =>
+  retry(lab.deps.clock, { timeoutMs, intervalMs: POLL_INTERVAL_MS }, () => checkHealth(lab, clusterUid)).then(
     () => undefined,
     (error: Error) => error.message,
   );

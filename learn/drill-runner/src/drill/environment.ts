@@ -52,7 +52,7 @@ export interface DrillEnvironment {
   active(): ActiveDrill | undefined;
   setActive(drill: ActiveDrill | undefined): void;
   /** Returns what users have done to the cluster since then. */
-  actions(since_ms: number): Promise<Action[]>;
+  actions(sinceMs: number): Promise<Action[]>;
   /** The command that runs the CLI for this cluster. */
   readonly program?: string;
   readonly snapshots: Snapshots | undefined;

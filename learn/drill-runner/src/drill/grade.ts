@@ -20,7 +20,7 @@ import { DrillScripts, type OwnedCheck } from "./scripts.ts";
 /** A working cluster passes its safeguards at once. This only allows for a request that fails by chance. */
 const SAFEGUARD_TIMEOUT_MS = 5_000;
 /** On a busy host, the first attempt at a check may use up its whole timeout. That alone must not cost points. */
-const ATTEMPTS_MIN = 2;
+const MIN_ATTEMPTS = 2;
 
 export type Finding = CheckResult & { output: string };
 
@@ -43,17 +43,17 @@ export const recoveryOf = ({ causes }: Drill): number => 1000 * Math.max(...caus
 /**
  * Runs the stages of grading until one fails.
  * @param healthy the inventory before the causes were injected
- * @param symptomTimeout_ms how long the symptoms may take to disappear
+ * @param symptomTimeoutMs how long the symptoms may take to disappear
  */
-export async function grade(env: DrillEnvironment, drill: Drill, healthy: Inventory, symptomTimeout_ms: number): Promise<Grade> {
+export async function grade(env: DrillEnvironment, drill: Drill, healthy: Inventory, symptomTimeoutMs: number): Promise<Grade> {
   const scripts = new DrillScripts(env, drill);
   const fixtures = [...drill.causes.toReversed(), drill.application];
 
-  const runChecks = (stage: Stage, checks: readonly OwnedCheck[], timeout_ms: number): Promise<Finding[]> =>
+  const runChecks = (stage: Stage, checks: readonly OwnedCheck[], timeoutMs: number): Promise<Finding[]> =>
     Promise.all(
       checks.map(async (each) => {
         const text = localized((_, language) => fillText(each.check[language], each.owner.variables));
-        return { stage, text, ...(await scripts.until(each, "passes", timeout_ms, stage === "symptoms" ? 1 : ATTEMPTS_MIN)) };
+        return { stage, text, ...(await scripts.until(each, "passes", timeoutMs, stage === "symptoms" ? 1 : MIN_ATTEMPTS)) };
       }),
     );
 
@@ -71,7 +71,7 @@ export async function grade(env: DrillEnvironment, drill: Drill, healthy: Invent
   };
 
   const findings: Finding[] = [];
-  for (const stage of [() => runChecks("symptoms", healthChecksOf(drill), symptomTimeout_ms), afterRestart, safeguards]) {
+  for (const stage of [() => runChecks("symptoms", healthChecksOf(drill), symptomTimeoutMs), afterRestart, safeguards]) {
     findings.push(...(await stage()));
     const failed = findings.find(({ passed }) => !passed)?.stage;
     if (failed) return { failed, findings };

@@ -17,7 +17,7 @@ export interface ProofOptions {
   /** Solves this many random drills with several causes instead. */
   combinations?: number | undefined;
   /** How long the symptoms get to disappear when they must not. */
-  symptomTimeout_ms: number;
+  symptomTimeoutMs: number;
   discard?: boolean | undefined;
 }
 
@@ -33,7 +33,7 @@ export interface TrialResult {
   /** Why the trial has failed. Undefined if it has passed. */
   problem?: string;
   /** How long each phase has taken. The first two are what a learner waits for the ticket. */
-  durations_ms: Partial<Record<"deploy" | "break" | "proof" | "teardown", number>>;
+  durationsMs: Partial<Record<"deploy" | "break" | "proof" | "teardown", number>>;
   /** Why the snapshot had to be restored, if it was. */
   restoredFor?: string;
 }
@@ -82,7 +82,7 @@ export async function prove(
   notify: TearDownOptions["notify"],
 ): Promise<string[]> {
   const { trials, skipped } = planTrials(env.catalog, (await describeCluster(env)).size, options);
-  for (const trial of trials) report(await runTrial(env, trial, options.symptomTimeout_ms, { discard: options.discard === true, notify }));
+  for (const trial of trials) report(await runTrial(env, trial, options.symptomTimeoutMs, { discard: options.discard === true, notify }));
   return skipped;
 }
 
@@ -90,22 +90,22 @@ export async function prove(
 export function runTrial(
   env: DrillEnvironment,
   { title, selection, plan }: Trial,
-  symptomTimeout_ms: number,
+  symptomTimeoutMs: number,
   options: TearDownOptions = { discard: false, notify() {} },
 ): Promise<TrialResult> {
   const { clock } = env.lab.deps;
   return env.lab.withLock(async () => {
     if (env.active()) throw new DrillError((messages) => messages.stopFirst);
-    const result: TrialResult = { title, durations_ms: {} };
-    let phaseStart_ms = clock.monotonic();
-    const endPhase = (name: keyof TrialResult["durations_ms"]) => {
-      result.durations_ms[name] = Math.round(clock.monotonic() - phaseStart_ms);
-      phaseStart_ms = clock.monotonic();
+    const result: TrialResult = { title, durationsMs: {} };
+    let phaseStartMs = clock.monotonic();
+    const endPhase = (name: keyof TrialResult["durationsMs"]) => {
+      result.durationsMs[name] = Math.round(clock.monotonic() - phaseStartMs);
+      phaseStartMs = clock.monotonic();
     };
     const active = await reserve(env, selection, await saveCluster(env, false, options.notify));
     const drill = drillFor(env, active);
     try {
-      const proof = new Proof(env, drill, await deploy(env, drill, active.before), symptomTimeout_ms);
+      const proof = new Proof(env, drill, await deploy(env, drill, active.before), symptomTimeoutMs);
       await proof.expectDetected(false, "before break");
       endPhase("deploy");
       await inject(env, drill);
@@ -133,14 +133,14 @@ class Proof {
   private readonly env: DrillEnvironment;
   private readonly drill: Drill;
   private readonly healthy: Inventory;
-  private readonly symptomTimeout_ms: number;
+  private readonly symptomTimeoutMs: number;
   private readonly scripts: DrillScripts;
 
-  constructor(env: DrillEnvironment, drill: Drill, healthy: Inventory, symptomTimeout_ms: number) {
+  constructor(env: DrillEnvironment, drill: Drill, healthy: Inventory, symptomTimeoutMs: number) {
     this.env = env;
     this.drill = drill;
     this.healthy = healthy;
-    this.symptomTimeout_ms = symptomTimeout_ms;
+    this.symptomTimeoutMs = symptomTimeoutMs;
     this.scripts = new DrillScripts(env, drill);
   }
 
@@ -152,16 +152,16 @@ class Proof {
   }
 
   /** The ticket's own symptom must persist. It isn't enough that some other check fails. */
-  async doingNothingFails(timeout_ms = this.symptomTimeout_ms): Promise<void> {
+  async doingNothingFails(timeoutMs = this.symptomTimeoutMs): Promise<void> {
     for (const symptom of this.drill.symptoms) {
-      const { passed } = await this.scripts.until({ owner: symptom, check: symptom.check }, "passes", timeout_ms);
+      const { passed } = await this.scripts.until({ owner: symptom, check: symptom.check }, "passes", timeoutMs);
       if (passed) throw new Error(`the symptom ${symptom.name} disappears although nothing was repaired`);
     }
   }
 
   /** Lets the causes of a combination take full effect, as they do while a learner reads the ticket. None may undo another's symptom. */
   async ticketStaysTrue(): Promise<void> {
-    await sleep(this.env.lab.deps.clock, this.symptomTimeout_ms);
+    await sleep(this.env.lab.deps.clock, this.symptomTimeoutMs);
     await this.doingNothingFails(0);
   }
 
@@ -185,7 +185,7 @@ class Proof {
           this.env,
           this.drill,
           this.healthy,
-          fails === "symptoms" ? this.symptomTimeout_ms : recoveryOf(this.drill),
+          fails === "symptoms" ? this.symptomTimeoutMs : recoveryOf(this.drill),
         );
         if (result.failed !== fails) throw new Error(`the shortcut must fail at the stage ${fails}, but it ${verdictOf(result)}`);
       }
@@ -199,8 +199,8 @@ function verdictOf({ failed, findings }: Grade): string {
 }
 
 /** Formats a result as one line, followed by the indented problem. */
-export function trialText({ title, problem, durations_ms, restoredFor }: TrialResult): string {
-  const phases = Object.entries(durations_ms).map(([phase, duration_ms]) => `${phase} ${(duration_ms / 1000).toFixed(1)} s`);
+export function trialText({ title, problem, durationsMs, restoredFor }: TrialResult): string {
+  const phases = Object.entries(durationsMs).map(([phase, durationMs]) => `${phase} ${(durationMs / 1000).toFixed(1)} s`);
   const details = [problem, restoredFor && `the snapshot was restored: ${restoredFor}`].flatMap((text) =>
     text ? text.trim().split("\n") : [],
   );

@@ -6,9 +6,9 @@ import type { DrillEnvironment } from "./environment.ts";
 const SCRIPT_TIMEOUT_MS = 120_000;
 const ATTEMPT_TIMEOUT_MS = 15_000;
 /** Checks are repeated quickly at first, because a learner is waiting, and then more slowly, because they cost CPU time. */
-const INTERVAL_MS_MIN = 200;
-const INTERVAL_MS_MAX = 3_000;
-const OUTPUT_LINES_MAX = 8;
+const MIN_INTERVAL_MS = 200;
+const MAX_INTERVAL_MS = 3_000;
+const MAX_OUTPUT_LINES = 8;
 
 /** A check with the fixture whose variables it uses. */
 export interface OwnedCheck {
@@ -32,7 +32,7 @@ export class ScriptError extends Error {
 
 const outcomeOf = ({ code, output, errors }: ScriptResult): Outcome => ({
   passed: code === 0,
-  output: `${output}${errors}(exit code ${code})`.split("\n").slice(-OUTPUT_LINES_MAX).join("\n"),
+  output: `${output}${errors}(exit code ${code})`.split("\n").slice(-MAX_OUTPUT_LINES).join("\n"),
   archives: [...output.matchAll(/^undo: (\S+) (\S+)$/gm)].map(([, node = "", path = ""]) => ({ node, path })),
 });
 
@@ -46,11 +46,11 @@ export class DrillScripts {
     this.drill = drill;
   }
 
-  async run(owner: Bound<Fixture>, script: string, timeout_ms = SCRIPT_TIMEOUT_MS): Promise<Outcome> {
+  async run(owner: Bound<Fixture>, script: string, timeoutMs = SCRIPT_TIMEOUT_MS): Promise<Outcome> {
     if (script === "") return { passed: true, output: "", archives: [] };
     const { namespace, library } = this.drill;
     const scripts = this.env.scripts(namespace, owner.variables);
-    return outcomeOf(await withTimeout(this.env.lab.deps.clock, timeout_ms, (signal) => scripts.run(`${library}\n${script}`, signal)));
+    return outcomeOf(await withTimeout(this.env.lab.deps.clock, timeoutMs, (signal) => scripts.run(`${library}\n${script}`, signal)));
   }
 
   /** @param what names the script in the error @throws ScriptError */
@@ -65,14 +65,14 @@ export class DrillScripts {
   }
 
   /** Repeats a check until it passes or fails, as expected, or until the time is up. Returns its last outcome. */
-  async until({ owner, check }: OwnedCheck, expected: "passes" | "fails", timeout_ms: number, attempts_min = 1): Promise<Outcome> {
+  async until({ owner, check }: OwnedCheck, expected: "passes" | "fails", timeoutMs: number, minAttempts = 1): Promise<Outcome> {
     const { clock } = this.env.lab.deps;
-    const start_ms = clock.monotonic();
+    const startMs = clock.monotonic();
     for (let attempts = 1; ; attempts++) {
       const outcome = await this.attempt(owner, check.run);
-      const waited_ms = clock.monotonic() - start_ms;
-      if (outcome.passed === (expected === "passes") || (waited_ms >= timeout_ms && attempts >= attempts_min)) return outcome;
-      await sleep(clock, Math.min(Math.max(waited_ms / 8, INTERVAL_MS_MIN), INTERVAL_MS_MAX));
+      const waitedMs = clock.monotonic() - startMs;
+      if (outcome.passed === (expected === "passes") || (waitedMs >= timeoutMs && attempts >= minAttempts)) return outcome;
+      await sleep(clock, Math.min(Math.max(waitedMs / 8, MIN_INTERVAL_MS), MAX_INTERVAL_MS));
     }
   }
 }

@@ -19,10 +19,10 @@ import {
   type Inventory,
   isTopic,
   LEVELS,
+  MAX_SEED,
   pickCauses,
   planExam,
   replayDrill,
-  SEED_MAX,
   type TopicRow,
   topicRowsOf,
   userObjectsOf,
@@ -139,7 +139,7 @@ export class DrillSession {
   hint(): Promise<void> {
     return this.whileIn("broken", async (active, drill, attempt) => {
       if (active.exam) throw new DrillError((messages) => messages.noHintsInExam);
-      const since_ms = this.now();
+      const sinceMs = this.now();
       const candidates = causesWithHints(drill, attempt);
       const scripts = new DrillScripts(this.env, drill);
       const detect = async (cause: Drill["causes"][number]) => ((await scripts.attempt(cause, cause.detect)).passed ? [cause] : []);
@@ -147,17 +147,17 @@ export class DrillSession {
       const inPlace = drill.causes.length > 1 ? (await Promise.all(drill.causes.map(detect))).flat() : [];
       const cause = candidates.find((each) => inPlace.length === 0 || inPlace.includes(each));
       if (!cause) throw new DrillError((messages) => messages.noMoreHints);
-      this.record(active.journal, { type: "hinted", since_ms, cause: cause.name });
+      this.record(active.journal, { type: "hinted", sinceMs, cause: cause.name });
     });
   }
 
   check(): Promise<void> {
     return this.whileIn("broken", async (active, drill) => {
       this.onBusy();
-      const since_ms = this.now();
+      const sinceMs = this.now();
       const { failed, findings } = await grade(this.env, drill, active.healthy, SYMPTOM_TIMEOUT_MS);
       this.env.setActive({ ...active, lastCheck: findings.map(({ stage, text, passed }) => ({ stage, text, passed })) });
-      this.record(active.journal, { type: "checked", since_ms, ...(failed && { failed }) });
+      this.record(active.journal, { type: "checked", sinceMs, ...(failed && { failed }) });
     });
   }
 
@@ -211,21 +211,21 @@ export class DrillSession {
 
   private async finish({ healthy: _, ...active }: Open, event: DrillEvent): Promise<void> {
     const attempt = this.attempt(active.journal);
-    const at_ms = event.type === "timed-out" && active.exam ? deadlineOf(active.exam, attempt) : this.now();
+    const atMs = event.type === "timed-out" && active.exam ? deadlineOf(active.exam, attempt) : this.now();
     // A check that began in time may have ended after the deadline, and a journal's times must not go backward.
-    const last_ms = this.journal(active.journal).read().at(-1)?.at_ms ?? at_ms;
-    if (attempt.progress.state !== "finished") this.record(active.journal, event, Math.max(at_ms, last_ms));
+    const lastMs = this.journal(active.journal).read().at(-1)?.atMs ?? atMs;
+    if (attempt.progress.state !== "finished") this.record(active.journal, event, Math.max(atMs, lastMs));
     await leaveNamespace(this.env, active);
     // The recording that has the learner's actions is locked until the drill is finished.
     this.env.setActive({ ...active, phase: "finished", actions: [] });
-    this.env.setActive({ ...active, phase: "finished", actions: await this.env.actions(attempt.started.at_ms) });
+    this.env.setActive({ ...active, phase: "finished", actions: await this.env.actions(attempt.started.atMs) });
   }
 
   private async select({ level = 1, topic, seed, causes = [], exam }: StartCommand): Promise<Selection> {
     const { catalog, lab } = this.env;
     if (topic !== undefined && !isTopic(topic)) throw new DrillError((messages) => messages.noTopic(topic));
     if (!LEVELS.includes(level) || !Number.isSafeInteger(seed ?? 0)) throw new DrillError((messages) => messages.invalidDraw);
-    const requested: Draw = { seed: seed ?? randomInt(lab.deps.random, SEED_MAX + 1), level, ...(topic && { topic }) };
+    const requested: Draw = { seed: seed ?? randomInt(lab.deps.random, MAX_SEED + 1), level, ...(topic && { topic }) };
     if (causes.length > 0) return this.selectCauses(requested.seed, causes);
     const { size } = await describeCluster(this.env);
     if (exam) {
@@ -283,13 +283,13 @@ export class DrillSession {
   /** Replaces the active drill without releasing it, so that it stays locked, and an interruption doesn't lose the attempt or the exam. */
   private async resume(active: ActiveDrill, selection: Selection, { discard = false }: Consents, journal?: string): Promise<void> {
     this.onBusy();
-    const since_ms = this.now();
+    const sinceMs = this.now();
     await tearDown(this.env, active, { discard, notify: this.notify });
-    await this.setUp(selection, active.before, journal === undefined ? undefined : { journal, since_ms });
+    await this.setUp(selection, active.before, journal === undefined ? undefined : { journal, sinceMs });
   }
 
   /** @param reset the attempt to continue, and when its reset began */
-  private async setUp(selection: Selection, before: Before, reset?: { journal: string; since_ms: number }): Promise<void> {
+  private async setUp(selection: Selection, before: Before, reset?: { journal: string; sinceMs: number }): Promise<void> {
     const { env } = this;
     const { by: _, ...active } = await reserve(env, selection, before, reset?.journal);
     const drill = drillFor(env, active);
@@ -303,7 +303,7 @@ export class DrillSession {
         ? new DrillError((messages) => `${error.message}\n${messages.incomplete}`, { cause: error })
         : error;
     }
-    if (reset) this.record(reset.journal, { type: "reset", since_ms: reset.since_ms });
+    if (reset) this.record(reset.journal, { type: "reset", sinceMs: reset.sinceMs });
     env.setActive({ ...active, phase: "open", journal: reset?.journal ?? this.startJournal(selection), healthy, lastCheck: [] });
   }
 
@@ -322,8 +322,8 @@ export class DrillSession {
     return path;
   }
 
-  private record(path: string, event: DrillEvent, at_ms = this.now()): void {
-    this.journal(path).append([{ at_ms, ...event }]);
+  private record(path: string, event: DrillEvent, atMs = this.now()): void {
+    this.journal(path).append([{ atMs, ...event }]);
   }
 
   private attempt(path: string): Attempt {

@@ -71,12 +71,12 @@ export class HostDrillEnvironment implements DrillEnvironment {
     if (locks(active)) writeFileSync(lockFile, "");
   }
 
-  async actions(since_ms: number): Promise<Action[]> {
+  async actions(sinceMs: number): Promise<Action[]> {
     const { url } = await this.control.call(ControlService.dashboard, { once: true });
-    const { events } = JSON.parse(await fetchDashboard(url, `history?from=${since_ms}`)) as { events: ClusterEvent[] };
+    const { events } = JSON.parse(await fetchDashboard(url, `history?from=${sinceMs}`)) as { events: ClusterEvent[] };
     const log = commandLogOf(this.stateDir);
     const lines = existsSync(log) ? readFileSync(log, "utf8").split("\n").filter(Boolean) : [];
-    const commands = lines.map((line) => JSON.parse(line) as Action).filter(({ at_ms }) => at_ms >= since_ms);
+    const commands = lines.map((line) => JSON.parse(line) as Action).filter(({ atMs }) => atMs >= sinceMs);
     return [...actionsIn(events), ...commands];
   }
 

@@ -15,7 +15,7 @@ export const flotillaProgram = (clock: Clock, control: Channel, config: HostConf
   async run(process) {
     const [subcommand, node, ...words] = process.args;
     if (subcommand !== "ssh" || node === undefined || words.length === 0) return runCli(process, config);
-    const { agentSocket } = await control.call(ControlService.nodeShell, { node }, { timeout_ms: TIMEOUT_MS });
+    const { agentSocket } = await control.call(ControlService.nodeShell, { node }, { timeoutMs: TIMEOUT_MS });
     const agent = new Channel(`unix://${agentSocket}`, { clock });
     process.onExit(() => agent.close());
     const start = { command: hasLength(words, 1) ? ["/bin/sh", "-c", ...words] : words, env: { PATH: config.env["PATH"] ?? "" } };

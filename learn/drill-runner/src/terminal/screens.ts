@@ -2,12 +2,12 @@
 import type { Action, Debrief, DrillView } from "@flotilla/drills";
 import type { Messages } from "../messages.ts";
 
-const ACTIONS_MAX = 40;
-const ACTION_LENGTH_MAX = 110;
+const MAX_ACTIONS = 40;
+const MAX_ACTION_LENGTH = 110;
 
 /** Formats a duration as "7:05". */
-function clockTime(duration_ms: number): string {
-  const seconds = Math.max(0, Math.round(duration_ms / 1000));
+function clockTime(durationMs: number): string {
+  const seconds = Math.max(0, Math.round(durationMs / 1000));
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
 }
 
@@ -22,11 +22,11 @@ export function statusScreen(view: DrillView, messages: Messages): string[] {
       return [`**${messages.repaired}**`, view.choices.map((choice, i) => `${i + 1}. ${choice}`).join("\n"), messages.howToAnswer];
     case "finished":
       return [
-        `**${messages.outcome[view.outcome]}: ${messages.score(view.points, clockTime(view.elapsed_ms))}**`,
+        `**${messages.outcome[view.outcome]}: ${messages.score(view.points, clockTime(view.elapsedMs))}**`,
         ...view.debrief.causes.flatMap((cause) => causeScreen(cause, view.outcome === "misdiagnosed" && !cause.named, messages)),
         ...view.debrief.wrongChoices.map((title) => `✗ ${messages.wrongChoice(title)}`),
         `**${messages.actionsTitle}**`,
-        ...actionsScreen(view.debrief.actions, view.started_ms, messages),
+        ...actionsScreen(view.debrief.actions, view.startedMs, messages),
         messages.leftNamespace(view.namespace),
         nextStepText(view, messages),
       ];
@@ -35,7 +35,7 @@ export function statusScreen(view: DrillView, messages: Messages): string[] {
 
 export function ticketScreen({ exam, seed, level, ticket, application, namespace }: DrillView, messages: Messages): string[] {
   return [
-    `**${exam ? messages.examTitle(exam.number, exam.count, clockTime(exam.remaining_ms)) : messages.ticketTitle(seed, level)}**`,
+    `**${exam ? messages.examTitle(exam.number, exam.count, clockTime(exam.remainingMs)) : messages.ticketTitle(seed, level)}**`,
     ...(ticket.length > 1 ? [messages.severalReports, ticket.map((report) => `- ${report}`).join("\n")] : ticket),
     `**${messages.applicationTitle}**`,
     application,
@@ -62,7 +62,7 @@ export function checkScreen(view: DrillView, messages: Messages): string[] {
 
 const hintText = ({ hints }: DrillView, index: number, messages: Messages): string => `**${messages.hint(index + 1)}:** ${hints[index]}`;
 
-const standingText = ({ points, elapsed_ms }: DrillView, messages: Messages): string => messages.standing(points, clockTime(elapsed_ms));
+const standingText = ({ points, elapsedMs }: DrillView, messages: Messages): string => messages.standing(points, clockTime(elapsedMs));
 
 function causeScreen(cause: Debrief["causes"][number], isMissed: boolean, messages: Messages): string[] {
   const { title, url } = cause.source;
@@ -78,14 +78,14 @@ function causeScreen(cause: Debrief["causes"][number], isMissed: boolean, messag
   ];
 }
 
-function actionsScreen(actions: readonly Action[], started_ms: number, messages: Messages): string[] {
+function actionsScreen(actions: readonly Action[], startedMs: number, messages: Messages): string[] {
   if (actions.length === 0) return [messages.noActions];
-  const lines = actions.slice(0, ACTIONS_MAX).map(({ at_ms, text, failed }) => {
+  const lines = actions.slice(0, MAX_ACTIONS).map(({ atMs, text, failed }) => {
     const line = text.replaceAll(/\s+/g, " ");
-    const short = line.length > ACTION_LENGTH_MAX ? `${line.slice(0, ACTION_LENGTH_MAX)}…` : line;
-    return `${clockTime(at_ms - started_ms).padStart(5)}  ${short}${failed ? ` (${messages.failed})` : ""}`;
+    const short = line.length > MAX_ACTION_LENGTH ? `${line.slice(0, MAX_ACTION_LENGTH)}…` : line;
+    return `${clockTime(atMs - startedMs).padStart(5)}  ${short}${failed ? ` (${messages.failed})` : ""}`;
   });
-  return [codeBlock(lines.join("\n")), ...(actions.length > ACTIONS_MAX ? [messages.moreActions(actions.length - ACTIONS_MAX)] : [])];
+  return [codeBlock(lines.join("\n")), ...(actions.length > MAX_ACTIONS ? [messages.moreActions(actions.length - MAX_ACTIONS)] : [])];
 }
 
 function nextStepText({ exam, command = "" }: DrillView, messages: Messages): string {

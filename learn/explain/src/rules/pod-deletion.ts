@@ -27,9 +27,9 @@ export const podDeletion: Rule<Pod> = {
         },
       ];
     }
-    const left_ms = Date.parse(deletionTimestamp) - snapshot.now_ms;
-    if (left_ms > 0) {
-      const left = humanDuration(left_ms);
+    const leftMs = Date.parse(deletionTimestamp) - snapshot.nowMs;
+    if (leftMs > 0) {
+      const left = humanDuration(leftMs);
       return [
         {
           severity: "waiting",
@@ -41,7 +41,7 @@ export const podDeletion: Rule<Pod> = {
         },
       ];
     }
-    const late = humanDuration(-left_ms);
+    const late = humanDuration(-leftMs);
     return [
       {
         severity: "waiting",

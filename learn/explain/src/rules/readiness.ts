@@ -11,7 +11,7 @@ export const readiness: Rule<Pod> = {
     if (!pod.spec?.nodeName || isPodTerminal(pod) || isPodTerminating(pod)) return [];
     if (isPodReady(pod)) {
       const since = findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime;
-      const age = since ? humanDuration(snapshot.now_ms - Date.parse(since)) : undefined;
+      const age = since ? humanDuration(snapshot.nowMs - Date.parse(since)) : undefined;
       const text = age
         ? { en: `It has been running and ready for ${age}.`, es: `Está en marcha y listo desde hace ${age}.` }
         : { en: "It is running and ready.", es: "Está en marcha y listo." };

@@ -27,8 +27,8 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
   const killed = snapshot
     .events(pod)
     .find(({ reason, message = "" }) => reason === "Killing" && /(liveness|startup) probe/.test(message) && message.includes(name));
-  const ago_ms = snapshot.now_ms - Date.parse(terminated.finishedAt ?? "");
-  const hasRecovered = restartCount <= 2 && snapshot.now_ms - Date.parse(state?.running?.startedAt ?? "") > RECOVERED_AFTER_MS;
+  const agoMs = snapshot.nowMs - Date.parse(terminated.finishedAt ?? "");
+  const hasRecovered = restartCount <= 2 && snapshot.nowMs - Date.parse(state?.running?.startedAt ?? "") > RECOVERED_AFTER_MS;
   const cause = causeOf(pod, name, terminated, killed !== undefined);
   const backoffNote = isInBackoff
     ? {
@@ -36,12 +36,12 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
         es: " El kubelet lo reinicia con una espera exponencial (backoff).",
       }
     : { en: "", es: "" };
-  const when = Number.isNaN(ago_ms)
+  const when = Number.isNaN(agoMs)
     ? { en: "", es: "" }
-    : { en: `, last ${humanDuration(ago_ms)} ago`, es: `, la última hace ${humanDuration(ago_ms)}` };
+    : { en: `, last ${humanDuration(agoMs)} ago`, es: `, la última hace ${humanDuration(agoMs)}` };
   return [
     {
-      severity: isInBackoff || (ago_ms < RECENT_MS && !hasRecovered) ? "problem" : "fact",
+      severity: isInBackoff || (agoMs < RECENT_MS && !hasRecovered) ? "problem" : "fact",
       text: {
         en: `Container "${name}" was restarted ${restartCount} times${when.en}. ${cause.en}${backoffNote.en}`.replace(" 1 times", " once"),
         es: `El contenedor "${name}" se ha reiniciado ${restartCount} veces${when.es}. ${cause.es}${backoffNote.es}`.replace(

@@ -2,7 +2,7 @@ import type { KubeObject } from "@flotilla/api";
 import { eventOf } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
-const SHOWN_MAX = 3;
+const MAX_SHOWN = 3;
 
 /** Reports an object's latest Warning events. The problem may have been resolved since. */
 export const warnings: Rule<KubeObject> = {
@@ -11,7 +11,7 @@ export const warnings: Rule<KubeObject> = {
     snapshot
       .events(object)
       .filter(({ type }) => type === "Warning")
-      .slice(0, SHOWN_MAX)
+      .slice(0, MAX_SHOWN)
       .map((event) => ({
         severity: "fact",
         text: { en: "There was a warning about it.", es: "Hubo una advertencia sobre él." },

@@ -4,14 +4,14 @@ import type { Rule } from "../rule.ts";
 import { refOf } from "../snapshot.ts";
 
 /** More sibling fields than this are collapsed to "PARENT.*". */
-const SIBLINGS_MAX = 3;
+const MAX_SIBLINGS = 3;
 
 const parentOf = (path: string): string => path.slice(0, Math.max(path.lastIndexOf("."), 0));
 
 /** Replaces many fields of the same object by one path: `.status.containerStatuses[…].*`. */
 function shortened(fields: readonly string[]): string[] {
   const groups = Map.groupBy(fields, parentOf);
-  return [...groups].flatMap(([parent, paths]) => (parent !== "" && paths.length > SIBLINGS_MAX ? [`${parent}.*`] : paths));
+  return [...groups].flatMap(([parent, paths]) => (parent !== "" && paths.length > MAX_SIBLINGS ? [`${parent}.*`] : paths));
 }
 
 /** Reports an object's last writer and its field managers. */
@@ -21,7 +21,7 @@ export const writers: Rule<KubeObject> = {
     const all = writersOf(object);
     const last = all[0];
     if (!last) return [];
-    const age = humanDuration(snapshot.now_ms - last.at_ms);
+    const age = humanDuration(snapshot.nowMs - last.atMs);
     const target = last.subresource ? { en: `its ${last.subresource}`, es: `en su ${last.subresource}` } : { en: "it", es: "en él" };
     return [
       {
@@ -30,12 +30,12 @@ export const writers: Rule<KubeObject> = {
           en: `"${last.name}" last updated ${target.en} ${age} ago.`,
           es: `"${last.name}" fue el último en escribir ${target.es}, hace ${age}.`,
         },
-        evidence: all.map(({ name, fields, at_ms }) => ({
+        evidence: all.map(({ name, fields, atMs }) => ({
           kind: "manager",
           of: refOf(object),
           name,
           text: shortened(fields).join(" "),
-          at_ms,
+          atMs,
         })),
       },
     ];

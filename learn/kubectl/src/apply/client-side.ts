@@ -8,7 +8,7 @@ import { createObject, patchObject, withSource } from "../objects/write.ts";
 import type { Query } from "../server/server.ts";
 import { threeWayPatch } from "./three-way.ts";
 
-const TRIES_MAX = 5;
+const MAX_TRIES = 5;
 const RETRY_MS = 1000;
 
 export interface Applied {
@@ -42,7 +42,7 @@ export async function applyObject(call: Call, found: ResourceInfo, query: Query,
     try {
       return { object: await patchObject(call.server, found, patchTypeOf(found), patch, query), outcome: "configured" };
     } catch (error) {
-      if (!isConflict(error) || tries > TRIES_MAX) throw withSource(error, "patching", found.source);
+      if (!isConflict(error) || tries > MAX_TRIES) throw withSource(error, "patching", found.source);
       if (tries > 1) await sleep(call.env.clock, RETRY_MS, call.env.signal);
       live = await readOne(call.server, found);
     }

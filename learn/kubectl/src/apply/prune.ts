@@ -105,7 +105,7 @@ async function pruneOne(
   found: ResourceInfo,
   report: (object: KubeObject, operation: string) => void,
 ): Promise<void> {
-  if (flags["dry-run"] !== "client") await deleteObject(server, found, { ...flags, grace_s: flags["grace-period"] });
+  if (flags["dry-run"] !== "client") await deleteObject(server, found, { ...flags, graceSeconds: flags["grace-period"] });
   report(found.object, "pruned");
 }
 

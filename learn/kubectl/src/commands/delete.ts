@@ -45,7 +45,7 @@ export const remove = command({
   flags: FLAGS,
   async run(call) {
     const { flags, server, env } = call;
-    const grace_s = graceOf(call);
+    const graceSeconds = graceOf(call);
     if (flags.raw !== "") {
       const [body] = !hasFileArguments(flags) ? [] : await textsOf(env, flags);
       return call.print(await server.requestText(flags.raw, { method: "DELETE", body: body?.text }));
@@ -56,9 +56,9 @@ export const remove = command({
       try {
         deleted.push({
           found: each,
-          uid: flags["dry-run"] === "client" ? undefined : await deleteObject(server, each, { ...flags, grace_s }),
+          uid: flags["dry-run"] === "client" ? undefined : await deleteObject(server, each, { ...flags, graceSeconds }),
         });
-        call.print(messageOf(call, each, grace_s));
+        call.print(messageOf(call, each, graceSeconds));
       } catch (error) {
         if (!(ignoresMissing(call) && isNotFound(error))) errors.push(withSource(error, "deleting", each.source));
       }
@@ -85,16 +85,16 @@ function graceOf({ flags, printErr }: DeleteCall): number {
   if (flags.now && flags["grace-period"] !== -1) throw new CommandError("--now and --grace-period cannot be specified together");
   if (flags.all && flags.selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
   if (flags.all && flags["field-selector"] !== "") throw new CommandError("cannot set --all and --field-selector at the same time");
-  let grace_s = flags.now ? 1 : flags["grace-period"];
+  let graceSeconds = flags.now ? 1 : flags["grace-period"];
   // For safety, a grace period of 0 without --force becomes one second.
-  if (grace_s === 0 && !flags.force) grace_s = 1;
-  if (flags.force && grace_s < 0) grace_s = 0;
-  if (flags.force && grace_s > 0) throw new CommandError("--force and --grace-period greater than 0 cannot be specified together");
+  if (graceSeconds === 0 && !flags.force) graceSeconds = 1;
+  if (flags.force && graceSeconds < 0) graceSeconds = 0;
+  if (flags.force && graceSeconds > 0) throw new CommandError("--force and --grace-period greater than 0 cannot be specified together");
   if (flags.force)
     printErr(
       "Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n",
     );
-  return grace_s;
+  return graceSeconds;
 }
 
 async function targets(call: DeleteCall): Promise<{ found: ResourceInfo[]; errors: unknown[] }> {
@@ -119,10 +119,10 @@ async function targets(call: DeleteCall): Promise<{ found: ResourceInfo[]; error
   };
 }
 
-function messageOf({ flags }: DeleteCall, { kind, name, namespace }: ResourceInfo, grace_s: number): string {
+function messageOf({ flags }: DeleteCall, { kind, name, namespace }: ResourceInfo, graceSeconds: number): string {
   const type = groupResource({ resource: kind.kind.toLowerCase(), group: kind.group });
   if (flags.output === "name") return `${type}/${name}\n`;
   const where = kind.namespaced ? ` from ${namespace} namespace` : "";
   const suffix = { none: "", client: " (dry run)", server: " (server dry run)" }[flags["dry-run"]];
-  return `${type} ${JSON.stringify(name)} ${grace_s === 0 ? "force " : ""}deleted${where}${suffix}\n`;
+  return `${type} ${JSON.stringify(name)} ${graceSeconds === 0 ? "force " : ""}deleted${where}${suffix}\n`;
 }

@@ -9,7 +9,7 @@ import { OVERRIDE_FLAGS, overridden } from "../objects/overrides.ts";
 import { findTargets, forEach } from "../objects/targets.ts";
 import { createFlags, resultPrinter, writeQuery } from "../objects/write.ts";
 
-const NAME_LENGTH_MAX = 63;
+const MAX_NAME_LENGTH = 63;
 const { validate: _, ...CREATE_FLAGS } = createFlags("kubectl-expose");
 
 const FLAGS = {
@@ -112,7 +112,7 @@ function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObj
     ...(flags["session-affinity"] === "" ? {} : { sessionAffinity: affinity(flags["session-affinity"]) }),
     ...(flags.type === "LoadBalancer" && flags["load-balancer-ip"] !== "" ? { loadBalancerIP: flags["load-balancer-ip"] } : {}),
   };
-  const metadata = { name: flags.name || name.slice(0, NAME_LENGTH_MAX), ...(labels && Object.keys(labels).length > 0 ? { labels } : {}) };
+  const metadata = { name: flags.name || name.slice(0, MAX_NAME_LENGTH), ...(labels && Object.keys(labels).length > 0 ? { labels } : {}) };
   return { kind: "Service", apiVersion: "v1", metadata, spec, status: { loadBalancer: {} } };
 }
 

@@ -68,7 +68,7 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
   const { flags, server, env } = call;
   const path = pathOf(found, "scale");
   const query = flags["dry-run"] === "server" ? { dryRun: "All" } : {};
-  const left_ms = deadline(env, RETRY_MS);
+  const leftMs = deadline(env, RETRY_MS);
   const conditional = flags["current-replicas"] !== -1 || flags["resource-version"] !== "";
   for (;;) {
     try {
@@ -78,7 +78,7 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
       if (flags.timeout > 0 && flags["dry-run"] === "none") await waitForReplicas(call, path);
       return response.spec?.replicas ?? 0;
     } catch (error) {
-      if (!isConflict(error) || left_ms() < 0) throw error;
+      if (!isConflict(error) || leftMs() < 0) throw error;
       await sleep(env.clock, POLL_MS, env.signal);
     }
   }
@@ -97,11 +97,11 @@ async function checkedScale({ flags, server }: ScaleCall, path: string): Promise
 }
 
 async function waitForReplicas({ flags, server, env }: ScaleCall, path: string): Promise<void> {
-  const left_ms = deadline(env, flags.timeout);
+  const leftMs = deadline(env, flags.timeout);
   for (;;) {
     const { spec, status } = await server.request<Scale>(path);
     if ((spec?.replicas ?? 0) !== flags.replicas || (status?.replicas ?? 0) === flags.replicas) return;
-    if (left_ms() < 0) throw new CommandError("timed out waiting for the condition");
+    if (leftMs() < 0) throw new CommandError("timed out waiting for the condition");
     await sleep(env.clock, POLL_MS, env.signal);
   }
 }

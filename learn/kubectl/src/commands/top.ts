@@ -126,12 +126,12 @@ const pod = command({
 const sumOf = (lists: readonly ResourceList[]): ResourceList => lists.reduce(addResourceLists, {});
 
 /** @throws CommandError if there are pods, since their metrics are then missing or not available yet */
-function checkAge(pods: readonly Stored<Pod>[], now_ms: number): void {
+function checkAge(pods: readonly Stored<Pod>[], nowMs: number): void {
   if (pods.length === 0) return;
   for (const { metadata } of pods) {
-    const age_ms = now_ms - Date.parse(metadata.creationTimestamp);
-    if (age_ms > METRICS_DELAY_MS)
-      throw new CommandError(`Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${Math.floor(age_ms / 1000)}s`);
+    const ageMs = nowMs - Date.parse(metadata.creationTimestamp);
+    if (ageMs > METRICS_DELAY_MS)
+      throw new CommandError(`Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${Math.floor(ageMs / 1000)}s`);
   }
   throw new CommandError("metrics not available yet");
 }

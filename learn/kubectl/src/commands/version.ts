@@ -13,7 +13,7 @@ interface Version {
 
 const CLIENT: Version = { major: KUBERNETES_MAJOR, minor: KUBERNETES_MINOR, gitVersion: GIT_VERSION };
 /** The supported minor version skew. */
-const SKEW_MAX = 1;
+const MAX_SKEW = 1;
 
 export const version = command({
   name: "version",
@@ -31,8 +31,8 @@ export const version = command({
     if (flags.output === "json") print(`${indentJson(jsonText(all))}\n`);
     else if (flags.output === "yaml") print(`${yamlText(all)}\n`);
     else print(`Client Version: ${CLIENT.gitVersion}\n${other ? `Server Version: ${other.gitVersion}\n` : ""}`);
-    if (!other || Math.abs(Number.parseInt(other.minor, 10) - Number(CLIENT.minor)) <= SKEW_MAX) return;
+    if (!other || Math.abs(Number.parseInt(other.minor, 10) - Number(CLIENT.minor)) <= MAX_SKEW) return;
     const difference = `client (${CLIENT.major}.${CLIENT.minor}) and server (${other.major}.${other.minor})`;
-    printErr(`Warning: version difference between ${difference} exceeds the supported minor version skew of +/-${SKEW_MAX}\n`);
+    printErr(`Warning: version difference between ${difference} exceeds the supported minor version skew of +/-${MAX_SKEW}\n`);
   },
 });

@@ -43,8 +43,8 @@ export const wait = command({
     const requested = flags.for.map((text) => (/^(create|delete)$/i.test(text) ? text.toLowerCase() : testOf(text)));
     if (requested.length === 0) throw new CommandError("unrecognized condition: []");
     const report = await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } });
-    const left_ms = deadline(env, flags.timeout < 0 ? WEEK_MS : flags.timeout || 1);
-    if (requested.includes("create")) await waitForCreation(call, left_ms);
+    const leftMs = deadline(env, flags.timeout < 0 ? WEEK_MS : flags.timeout || 1);
+    if (requested.includes("create")) await waitForCreation(call, leftMs);
     const { found, errors } = await targets(call);
     const otherErrors = requested.includes("delete") ? errors.filter((error) => !isNotFound(error)) : errors;
     for (const each of found)
@@ -53,8 +53,8 @@ export const wait = command({
           condition === "create"
             ? each.object
             : condition === "delete"
-              ? await waitForDeletion(call, each, left_ms)
-              : await waitForCondition(call, each, condition as Test, left_ms); // only tests are left
+              ? await waitForDeletion(call, each, leftMs)
+              : await waitForCondition(call, each, condition as Test, leftMs); // only tests are left
         report(object, "condition met");
       }
     throwAll(otherErrors);
@@ -73,35 +73,35 @@ const targets = (call: WaitCall): Promise<Targets> =>
 const timeoutError = ({ kind, name }: ResourceInfo) => new CommandError(`timed out waiting for the condition on ${kind.resource}/${name}`);
 const unmet = ({ kind, name }: ResourceInfo) => new CommandError(`condition not met for ${kind.resource}/${name}`);
 
-async function waitForCreation(call: WaitCall, left_ms: () => number): Promise<void> {
+async function waitForCreation(call: WaitCall, leftMs: () => number): Promise<void> {
   for (;;) {
     const { found, errors } = await targets(call);
     const otherErrors = errors.filter((error) => !isNotFound(error));
     throwAll(otherErrors);
     if (found.length > 0 && errors.length === 0) return;
-    if (left_ms() < POLL_MS) throw new CommandError("timed out waiting for the condition");
+    if (leftMs() < POLL_MS) throw new CommandError("timed out waiting for the condition");
     await sleep(call.env.clock, POLL_MS, call.env.signal);
   }
 }
 
-async function waitForDeletion(call: WaitCall, found: ResourceInfo, left_ms: () => number): Promise<ResourceInfo["object"]> {
+async function waitForDeletion(call: WaitCall, found: ResourceInfo, leftMs: () => number): Promise<ResourceInfo["object"]> {
   const { flags, server } = call;
   if (flags.timeout === 0) {
     const object = await readOne(server, found).catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
     if (object) throw unmet(found);
     return found.object;
   }
-  if (!(await until(call, found, left_ms(), (object) => (object ? undefined : true)))) throw timeoutError(found);
+  if (!(await until(call, found, leftMs(), (object) => (object ? undefined : true)))) throw timeoutError(found);
   return found.object;
 }
 
-async function waitForCondition(call: WaitCall, found: ResourceInfo, test: Test, left_ms: () => number): Promise<ResourceInfo["object"]> {
+async function waitForCondition(call: WaitCall, found: ResourceInfo, test: Test, leftMs: () => number): Promise<ResourceInfo["object"]> {
   if (call.flags.timeout === 0) {
     const object = await readOne(call.server, found);
     if (!test(object)) throw unmet(found);
     return object;
   }
-  const object = await until(call, found, left_ms(), (now) => {
+  const object = await until(call, found, leftMs(), (now) => {
     if (!now) return "gone";
     return test(now) ? now : undefined;
   });

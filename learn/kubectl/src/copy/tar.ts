@@ -14,7 +14,7 @@ export interface TarEntry {
 }
 
 /** A hard link takes 512 bytes of an archive, but is copied as a whole file. This keeps a small archive from filling the disk. */
-const LINKED_BYTES_MAX = 4 * 2 ** 30;
+const MAX_LINKED_BYTES = 4 * 2 ** 30;
 
 /** Returns an archive with these entries. Their modification time is 0, so the result depends on nothing else. */
 export function writeTar(entries: readonly TarEntry[]): Promise<Uint8Array> {
@@ -45,14 +45,14 @@ export async function readTar(archive: Uint8Array): Promise<TarEntry[]> {
     throw new CommandError(cause.message, 1, { cause });
   });
   const contents = new Map<string, Uint8Array>();
-  let linked_bytes = 0;
+  let linkedBytes = 0;
   return parsed.map(({ header: { name, type, mode = 0, linkname = "" }, data = new Uint8Array() }) => {
     if (type === "directory") return { name, type, mode, content: data };
     if (type === "symlink") return { name, type, mode, content: data, target: linkname };
     const content = type === "link" ? contents.get(linkname) : data;
     if (!content) throw new CommandError(`hard link ${JSON.stringify(name)} refers to a file that is not in the archive`);
-    if (type === "link") linked_bytes += content.length;
-    if (linked_bytes > LINKED_BYTES_MAX) throw new CommandError("the hard links in the archive expand to more than 4 GiB");
+    if (type === "link") linkedBytes += content.length;
+    if (linkedBytes > MAX_LINKED_BYTES) throw new CommandError("the hard links in the archive expand to more than 4 GiB");
     contents.set(name, content);
     return { name, type: "file", mode, content };
   });

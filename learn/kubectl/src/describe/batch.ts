@@ -7,7 +7,7 @@ import { describePodTemplate } from "./pod-template.ts";
 import { names } from "./workloads.ts";
 
 /** Longer index lists are truncated at the next comma. */
-const INDEXES_LENGTH_MAX = 50;
+const MAX_INDEXES_LENGTH = 50;
 
 export const job = describer<Job>({
   kind: "Job.batch",
@@ -42,7 +42,7 @@ function times(out: Description, { status }: Job): void {
 }
 
 function indexes(text = ""): string {
-  const end = text.indexOf(",", INDEXES_LENGTH_MAX);
+  const end = text.indexOf(",", MAX_INDEXES_LENGTH);
   return orNone(end < 0 ? text : `${text.slice(0, end + 1)}...`);
 }
 
@@ -59,8 +59,8 @@ export const cronJob = describer<CronJob>({
     out.line(0, "Time Zone:", orUnset(spec?.timeZone));
     out.line(0, "Successful Job History Limit:", orUnset(spec?.successfulJobsHistoryLimit));
     out.line(0, "Failed Job History Limit:", orUnset(spec?.failedJobsHistoryLimit));
-    const deadline_s = spec?.startingDeadlineSeconds;
-    out.line(0, "Starting Deadline Seconds:", deadline_s === undefined ? "<unset>" : `${deadline_s}s`);
+    const deadlineSeconds = spec?.startingDeadlineSeconds;
+    out.line(0, "Starting Deadline Seconds:", deadlineSeconds === undefined ? "<unset>" : `${deadlineSeconds}s`);
     const template = spec?.jobTemplate?.spec;
     out.line(0, "Selector:", template?.selector ? selectorText(template.selector) : "<unset>");
     out.line(0, "Parallelism:", orUnset(template?.parallelism));

@@ -5,16 +5,16 @@ import { aligned } from "../print/tab-writer.ts";
 import { escapeTerminal } from "../print/table.ts";
 
 /** Longer annotations are truncated. */
-const ANNOTATION_LENGTH_MAX = 140;
+const MAX_ANNOTATION_LENGTH = 140;
 
 type Cell = string | number | bigint | boolean | undefined;
 
 export class Description {
-  readonly now_ms: number;
+  readonly nowMs: number;
   private text = "";
 
-  constructor(now_ms: number) {
-    this.now_ms = now_ms;
+  constructor(nowMs: number) {
+    this.nowMs = nowMs;
   }
 
   /** Adds a line. Each level is indented by two spaces. */
@@ -43,14 +43,14 @@ export class Description {
       .sort(([a], [b]) => (a < b ? -1 : 1));
     const values = shown.flatMap(([key, raw]) => {
       const value = raw.replace(/\n$/, "");
-      if (value.length + key.length + 2 <= ANNOTATION_LENGTH_MAX && !value.includes("\n")) return [`${key}: ${value}`];
-      return [`${key}:`, ...value.split("\n").map((line) => `  ${shortened(line, ANNOTATION_LENGTH_MAX - 2)}`)];
+      if (value.length + key.length + 2 <= MAX_ANNOTATION_LENGTH && !value.includes("\n")) return [`${key}: ${value}`];
+      return [`${key}:`, ...value.split("\n").map((line) => `  ${shortened(line, MAX_ANNOTATION_LENGTH - 2)}`)];
     });
     this.values(title, values);
   }
 
   since(time: string | null | undefined): string {
-    return since(time, this.now_ms);
+    return since(time, this.nowMs);
   }
 
   /** The text with tabs between the cells. */
@@ -64,16 +64,15 @@ export class Description {
 }
 
 /** Returns the age of a timestamp, such as "5m". */
-export const since = (time: string | null | undefined, now_ms: number): string =>
-  time ? humanDuration(now_ms - Date.parse(time)) : "<unknown>";
+export const since = (time: string | null | undefined, nowMs: number): string =>
+  time ? humanDuration(nowMs - Date.parse(time)) : "<unknown>";
 
 export const pairsOf = (labels: Readonly<Record<string, string>> | undefined): string[] =>
   Object.entries(labels ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => `${key}=${value}`);
 
-export const shortened = (text: string, length_max: number): string =>
-  text.length > length_max ? `${text.slice(0, length_max)}...` : text;
+export const shortened = (text: string, maxLength: number): string => (text.length > maxLength ? `${text.slice(0, maxLength)}...` : text);
 
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];

@@ -5,7 +5,7 @@ import { describer, type Reader } from "./describer.ts";
 import { type Description, orNone, orUnset, pairsOf } from "./description.ts";
 import { names } from "./workloads.ts";
 
-const ENDPOINTS_MAX = 3;
+const MAX_ENDPOINTS = 3;
 
 const slicesOf = (read: Reader, namespace: string | undefined, service: string | undefined): Promise<EndpointSlice[]> =>
   read.list<EndpointSlice>(`/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
@@ -23,8 +23,8 @@ function endpointsText(slices: readonly EndpointSlice[], portName: string): stri
     const requested = ports.filter(({ name = "" }) => name === portName);
     return requested.flatMap(({ port }) => ready.map((address) => (address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`)));
   });
-  const shown = found.slice(0, ENDPOINTS_MAX).join(",");
-  return found.length > ENDPOINTS_MAX ? `${shown} + ${found.length - ENDPOINTS_MAX} more...` : shown;
+  const shown = found.slice(0, MAX_ENDPOINTS).join(",");
+  return found.length > MAX_ENDPOINTS ? `${shown} + ${found.length - MAX_ENDPOINTS} more...` : shown;
 }
 
 export const service = describer<Service>({

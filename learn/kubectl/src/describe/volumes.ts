@@ -2,7 +2,7 @@ import { compareQuantity, type PersistentVolume, parseQuantity, type Volume } fr
 import { goText } from "../print/go-text.ts";
 import { type Description, pairsOf, shortened } from "./description.ts";
 
-const ATTRIBUTE_LENGTH_MAX = 140;
+const MAX_ATTRIBUTE_LENGTH = 140;
 type Row = readonly [title: string, value: unknown];
 
 /** The description and fields of each volume source. Unset fields are shown as Go's zero values. */
@@ -66,7 +66,7 @@ export function describeSource(out: Description, sources: Omit<Volume, "name"> |
   for (const [title, value] of rows) out.line(2, `${title}:`, goText(value));
   if (kind !== "csi") return;
   const attributes = pairsOf((source as { volumeAttributes?: Record<string, string> }).volumeAttributes);
-  const [first = "<none>", ...more] = attributes.map((pair) => shortened(pair, ATTRIBUTE_LENGTH_MAX));
+  const [first = "<none>", ...more] = attributes.map((pair) => shortened(pair, MAX_ATTRIBUTE_LENGTH));
   out.line(2, "VolumeAttributes:", first);
   for (const pair of more) out.line(4, "", pair);
 }

@@ -1,7 +1,7 @@
 import { type Document, resolved, type Schema, typeOf, valuesOf } from "./schema.ts";
 
 const WIDTH = 78;
-const VALUES_MAX = 4;
+const MAX_VALUES = 4;
 
 /** Word-wraps text to this width. Longer words aren't split. */
 export function wrapped(text: string, width: number): string {
@@ -81,8 +81,8 @@ function fieldText(schema: Schema, name: string, field: Schema, document: Docume
 
 function valuesText({ enum: values }: Schema, indent: number): string {
   if (!values) return "";
-  const shown = values.slice(0, VALUES_MAX).map((value) => (value === "" ? '""' : String(value)));
-  return `\n${" ".repeat(indent)}enum: ${shown.join(", ")}${values.length > VALUES_MAX ? ", ...." : ""}`;
+  const shown = values.slice(0, MAX_VALUES).map((value) => (value === "" ? '""' : String(value)));
+  return `\n${" ".repeat(indent)}enum: ${shown.join(", ")}${values.length > MAX_VALUES ? ", ...." : ""}`;
 }
 
 function docsOf({ description, url }: NonNullable<Schema["externalDocs"]>, indent: number): string {

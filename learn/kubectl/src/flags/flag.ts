@@ -39,10 +39,10 @@ export const text = (help: string, short?: string, initial = ""): Flag<string> =
 export const int = (help: string, initial = 0): Flag<number> => ({ initial, help, shown: String(initial), parse: intOf });
 
 /** A duration in milliseconds, such as 5m30s. */
-export const duration = (help: string, initial_ms = 0): Flag<number> => ({
-  initial: initial_ms,
+export const duration = (help: string, initialMs = 0): Flag<number> => ({
+  initial: initialMs,
   help,
-  shown: `${initial_ms / 1000}s`,
+  shown: `${initialMs / 1000}s`,
   parse: durationOf,
 });
 
@@ -77,8 +77,8 @@ function intOf(value: string): number {
 
 /** @throws Error with the message of Go's time.ParseDuration */
 export function durationOf(value: string): number {
-  const duration_ms = parseDuration(value);
-  if (duration_ms !== undefined) return duration_ms;
+  const durationMs = parseDuration(value);
+  if (durationMs !== undefined) return durationMs;
   const quoted = JSON.stringify(value);
   throw new Error(/^[-+]?[\d.]+$/.test(value) ? `time: missing unit in duration ${quoted}` : `time: invalid duration ${quoted}`);
 }

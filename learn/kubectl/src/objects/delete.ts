@@ -24,7 +24,7 @@ export interface DeleteOptions {
   /** Background, Foreground or Orphan. */
   readonly cascade: string;
   /** The grace period in seconds. If negative, the pod's own is used. */
-  readonly grace_s: number;
+  readonly graceSeconds: number;
   readonly "dry-run": DryRun;
 }
 
@@ -32,13 +32,13 @@ export interface DeleteOptions {
 export async function deleteObject(
   server: Server,
   found: Omit<ResourceInfo, "object">,
-  { cascade: propagationPolicy, grace_s, "dry-run": dryRun }: DeleteOptions,
+  { cascade: propagationPolicy, graceSeconds, "dry-run": dryRun }: DeleteOptions,
 ): Promise<string | undefined> {
   const options = {
     kind: "DeleteOptions",
     apiVersion: "v1",
     propagationPolicy,
-    ...(grace_s < 0 ? {} : { gracePeriodSeconds: grace_s }),
+    ...(graceSeconds < 0 ? {} : { gracePeriodSeconds: graceSeconds }),
     ...(dryRun === "server" ? { dryRun: ["All"] } : {}),
   };
   const response = await server.request(pathOf(found), { method: "DELETE", body: options });

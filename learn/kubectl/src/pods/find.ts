@@ -28,7 +28,7 @@ export async function namedObject({ server, kinds, namespace }: FindCall, name: 
 export async function podsOf(
   call: FindCall,
   { kind, object }: ResourceInfo,
-  timeout_ms: number,
+  timeoutMs: number,
   what: string,
 ): Promise<NonEmpty<Stored<Pod>>> {
   if (kind.kind === "Pod") return [object as Stored<Pod>];
@@ -36,12 +36,12 @@ export async function podsOf(
   if (!selector) throw new CommandError(`cannot ${what} ${kind.kind}: selector for ${kind.kind} not implemented`);
   const isPlain = kind.kind === "Service" || kind.kind === "ReplicationController";
   const labelSelector = selectorText(isPlain ? { matchLabels: selector } : selector);
-  const left_ms = deadline(call.env, timeout_ms);
+  const leftMs = deadline(call.env, timeoutMs);
   for (;;) {
     const path = `/api/v1/namespaces/${object.metadata.namespace}/pods`;
     const { items = [] } = await call.server.request<{ items?: Stored<Pod>[] }>(path, { query: { labelSelector } });
     if (isNonEmpty(items)) return items.sort(byPreference);
-    if (left_ms() <= 0) throw new CommandError("timed out waiting for the condition");
+    if (leftMs() <= 0) throw new CommandError("timed out waiting for the condition");
     await sleep(call.env.clock, POLL_MS, call.env.signal);
   }
 }

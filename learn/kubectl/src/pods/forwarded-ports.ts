@@ -68,12 +68,12 @@ function checked(port: number, shown: string, declared: readonly { port: number;
   return port;
 }
 
-const PORT_MAX = 65_535;
+const MAX_PORT = 65_535;
 
 function pairOf(text: string, local: string, remote: number): PortPair {
   if (text.split(":").length > 2) throw new CommandError(`invalid port format '${text}'`);
   const number = local === "" ? 0 : Number(local);
-  if (!isNumber(local || "0") || number < 0 || number > PORT_MAX)
+  if (!isNumber(local || "0") || number < 0 || number > MAX_PORT)
     throw new CommandError(
       `error parsing local port '${local}': strconv.ParseUint: parsing ${JSON.stringify(local)}: ${isNumber(local) ? "value out of range" : "invalid syntax"}`,
     );

@@ -23,7 +23,7 @@ export function goSource(value: unknown): string {
 }
 
 /** The number of integer digits above which Go uses an exponent. */
-const DIGITS_MAX = 6;
+const MAX_DIGITS = 6;
 
 /**
  * Writes a number of Go's type float64 as %g does: 1.5, 1e+06.
@@ -33,7 +33,7 @@ export function floatText(value: number, precision?: number): string {
   const [digits = "", exponent = ""] = value.toExponential(precision === undefined ? undefined : Math.max(0, precision - 1)).split("e");
   const short = digits.includes(".") ? digits.replace(/\.?0+$/, "") : digits;
   const power = Number(exponent);
-  if (power >= -4 && power < (precision === undefined ? DIGITS_MAX : precision || 1)) return String(Number(`${short}e${power}`));
+  if (power >= -4 && power < (precision === undefined ? MAX_DIGITS : precision || 1)) return String(Number(`${short}e${power}`));
   return `${short}e${exponentText(power)}`;
 }
 

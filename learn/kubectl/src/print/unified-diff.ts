@@ -2,7 +2,7 @@ import { type StructuredPatchHunk, structuredPatch } from "diff";
 
 const CONTEXT_LINES = 3;
 /** Myers' algorithm takes time quadratic in the number of added and removed lines. This many take about a second at worst. */
-const EDITS_MAX = 5000;
+const MAX_EDITS = 5000;
 
 /**
  * Compares two texts line by line as `diff -u` does, but without the file names. Returns "" if they are equal. If too many lines
@@ -10,7 +10,7 @@ const EDITS_MAX = 5000;
  * @param before empty, or lines that each end with a line break, like `after`
  */
 export function unifiedDiff(before: string, after: string): string {
-  const patch = structuredPatch("", "", before, after, "", "", { context: CONTEXT_LINES, maxEditLength: EDITS_MAX });
+  const patch = structuredPatch("", "", before, after, "", "", { context: CONTEXT_LINES, maxEditLength: MAX_EDITS });
   return (patch?.hunks ?? [replaceAll(before, after)]).map(formatHunk).join("");
 }
 

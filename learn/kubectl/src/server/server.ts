@@ -23,7 +23,7 @@ export interface ServerOptions {
   readonly address: string;
   /** Headers of every request, such as those for impersonation. */
   readonly headers: Readonly<Headers>;
-  readonly timeout_ms: number;
+  readonly timeoutMs: number;
   readonly signal: AbortSignal;
   warn(text: string): void;
 }
@@ -59,7 +59,7 @@ export class Server {
     path: string,
     { method = "GET", query = {}, body, contentType, accept, signal: requestSignal }: RequestOptions,
   ): Promise<HttpResponse> {
-    const { headers, timeout_ms, signal } = this.options;
+    const { headers, timeoutMs, signal } = this.options;
     const bytes = body === undefined ? undefined : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
     const response = await this.withConnectionErrors(() =>
       this.connection.request({
@@ -71,7 +71,7 @@ export class Server {
           ...headers,
         },
         ...(bytes ? { body: bytes } : {}),
-        timeout_ms,
+        timeoutMs,
         signal: requestSignal ? AbortSignal.any([signal, requestSignal]) : signal,
       }),
     );
@@ -82,12 +82,12 @@ export class Server {
 
   /** Sends another client's request with this user's credentials. Any status code is a response. @throws ConnectionError */
   relay(request: LocalRequest): Promise<HttpResponse> {
-    const { headers, timeout_ms, signal } = this.options;
+    const { headers, timeoutMs, signal } = this.options;
     return this.withConnectionErrors(() =>
       this.connection.request({
         ...request,
         headers: { ...headers, ...request.headers },
-        timeout_ms,
+        timeoutMs,
         signal: request.signal ? AbortSignal.any([signal, request.signal]) : signal,
       }),
     );

@@ -4,7 +4,7 @@ import type { Environment } from "../environment.ts";
 const FOREVER_MS = 7 * 24 * 3600 * 1000;
 
 /** Returns a function that returns the remaining time in milliseconds. */
-export function deadline({ clock }: Pick<Environment, "clock">, timeout_ms: number): () => number {
-  const end_ms = clock.monotonic() + (timeout_ms === 0 ? FOREVER_MS : timeout_ms);
-  return () => end_ms - clock.monotonic();
+export function deadline({ clock }: Pick<Environment, "clock">, timeoutMs: number): () => number {
+  const endMs = clock.monotonic() + (timeoutMs === 0 ? FOREVER_MS : timeoutMs);
+  return () => endMs - clock.monotonic();
 }

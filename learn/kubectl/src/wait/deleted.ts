@@ -8,11 +8,11 @@ import { until } from "./until.ts";
 export async function waitForDeletion(
   call: Pick<Call, "env" | "server">,
   deleted: readonly { found: Omit<ResourceInfo, "object">; uid: string | undefined }[],
-  timeout_ms: number,
+  timeoutMs: number,
 ): Promise<void> {
-  const left_ms = deadline(call.env, timeout_ms);
+  const leftMs = deadline(call.env, timeoutMs);
   for (const { found, uid } of deleted) {
-    const isDeleted = await until(call, found, left_ms(), (object) => (!object || (uid && object.metadata.uid !== uid) ? true : undefined));
+    const isDeleted = await until(call, found, leftMs(), (object) => (!object || (uid && object.metadata.uid !== uid) ? true : undefined));
     if (!isDeleted) throw new CommandError(`timed out waiting for the condition on ${found.kind.resource}/${found.name}`);
   }
 }

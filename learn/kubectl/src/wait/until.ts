@@ -18,12 +18,12 @@ const REWATCH_DELAY_MS = 100;
 export async function until<T>(
   { env, server }: Pick<Call, "env" | "server">,
   { kind, namespace, name }: ResourceQuery,
-  timeout_ms: number,
+  timeoutMs: number,
   test: (object: KubeObject | undefined) => T | undefined,
 ): Promise<T | undefined> {
-  const left_ms = deadline(env, timeout_ms);
+  const leftMs = deadline(env, timeoutMs);
   const selection = { fieldSelector: `metadata.name=${name}` };
-  while (left_ms() > 0) {
+  while (leftMs() > 0) {
     const list = await server.request<{ metadata: { resourceVersion: string }; items?: KubeObject[] }>(resourcePath(kind, namespace), {
       query: selection,
     });
@@ -37,7 +37,7 @@ export async function until<T>(
       for (;;) {
         const next = events.next();
         next.catch(() => {}); // the watch is aborted below while this is pending
-        const event = await raceTimeout(env.clock, left_ms(), next);
+        const event = await raceTimeout(env.clock, leftMs(), next);
         if (event === undefined) return undefined;
         if (event.done) break;
         const { type, object } = event.value;

@@ -118,7 +118,7 @@ export const answer: Command = async ({ labEnv, screen }) => {
     const question = [...predict, ...ask].find((each) => each.name === name);
     if (!question || value.trim() === "")
       throw new LabError(screen.messages.noQuestion(name, [...predict, ...ask].map((each) => `${each.name}=…`).join(" ")));
-    journal.append([{ at_ms: labEnv.deps.clock.now(), type: "answered", question: name, value }]);
+    journal.append([{ atMs: labEnv.deps.clock.now(), type: "answered", question: name, value }]);
     if (ask.includes(question)) submitted.push({ question, value });
   }
   if (submitted.length === 0) {
@@ -143,7 +143,7 @@ export const hint: Command = async ({ labEnv, screen }) => {
   const { found, journal } = open(labEnv);
   const step = found.lab.spec.steps[replay(found.lab, journal.read()).step];
   if (!step) return check({ labEnv, screen, input: process.stdin, signal: AbortSignal.abort() });
-  journal.append([{ at_ms: labEnv.deps.clock.now(), type: "hinted", step: step.name }]);
+  journal.append([{ atMs: labEnv.deps.clock.now(), type: "hinted", step: step.name }]);
   screen.hints(found, replay(found.lab, journal.read()), "all");
   return 0;
 };

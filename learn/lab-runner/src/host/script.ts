@@ -10,7 +10,7 @@ export interface ScriptOptions {
   cwd: string;
 }
 
-const TEXT_MAX = 100_000;
+const MAX_TEXT = 100_000;
 
 /** Runs shell scripts in which `flotilla` and `kubectl` target the lab's cluster and namespace. */
 export const hostScripts = (options: ScriptOptions): Scripts => ({ run: (script, signal) => runScript(script, options, signal) });
@@ -27,8 +27,8 @@ function runScript(script: string, options: ScriptOptions, signal?: AbortSignal)
     const child = spawn("sh", ["-eu", "-c", preludeOf(options) + script], { env, cwd, signal, stdio: ["ignore", "pipe", "pipe"] });
     let output = "";
     let errors = "";
-    child.stdout.setEncoding("utf8").on("data", (text) => (output = (output + text).slice(-TEXT_MAX)));
-    child.stderr.setEncoding("utf8").on("data", (text) => (errors = (errors + text).slice(-TEXT_MAX)));
+    child.stdout.setEncoding("utf8").on("data", (text) => (output = (output + text).slice(-MAX_TEXT)));
+    child.stderr.setEncoding("utf8").on("data", (text) => (errors = (errors + text).slice(-MAX_TEXT)));
     child.on("error", reject);
     child.on("close", (code) => resolve({ code: code ?? 1, output, errors }));
   });

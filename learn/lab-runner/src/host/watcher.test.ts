@@ -16,7 +16,7 @@ test("only one process watches a lab, and another takes over after it exits", ()
   assert.deepEqual([isWatched(dir), claimWatch(dir)], [true, false]);
   releaseWatch(dir);
   assert.equal(claimWatch(dir), false, "a running watcher is not replaced");
-  announce({ ...other, start_ticks: "1" });
+  announce({ ...other, startTicks: "1" });
   assert.deepEqual([isWatched(dir), claimWatch(dir), claimWatch(dir)], [false, true, true]);
   assert.equal(isWatched(dir), false, "nobody else watches");
   releaseWatch(dir);

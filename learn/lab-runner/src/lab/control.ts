@@ -31,7 +31,7 @@ const UNCHANGED = -1;
 
 /** @param channel to flotillad, or to the playground's control server */
 export function createControlClient(channel: Channel): Control {
-  const options = { timeout_ms: TIMEOUT_MS };
+  const options = { timeoutMs: TIMEOUT_MS };
   return {
     status: () => channel.call(ControlService.status, {}, options),
     leader: async (component) => (await channel.call(ControlService.leader, { component }, options)).identity,
@@ -64,7 +64,7 @@ export function createControlClient(channel: Channel): Control {
       await channel.call(ControlService.addImage, { image: withDefaults, path }, options);
     },
     async loadImages(path) {
-      await channel.call(ControlService.loadImages, { path }, { timeout_ms: START_TIMEOUT_MS });
+      await channel.call(ControlService.loadImages, { path }, { timeoutMs: START_TIMEOUT_MS });
     },
     close: () => channel.close(),
   };

@@ -53,7 +53,7 @@ async function prepare(labEnv: LabEnvironment, found: FoundLab, archive: Archive
   await createNamespace(labEnv, namespace);
   const id = uuid(deps.random);
   const journal = new Journal(archive, archive.pathFor(`${name}-${id}`), labEnv.key);
-  journal.append([{ at_ms: deps.clock.now(), type: "started", run: id, lab: name, student, values, failoverShortcuts }]);
+  journal.append([{ atMs: deps.clock.now(), type: "started", run: id, lab: name, student, values, failoverShortcuts }]);
   const namespacesBefore = await labEnv.namespaces();
   const current: ActiveLab = { dir: found.dir, journal: journal.path, namespacesBefore, flagsBefore };
   labEnv.setCurrent({ ...current, preparing: labEnv.self });
@@ -95,7 +95,7 @@ const isUnavailable = (error: unknown): boolean => isApiError(error) && (error.c
 
 /** Retries a request while the control plane is unavailable. Labs often start or stop right after a failure, during the failover. */
 function acrossFailover<T>({ deps }: LabEnvironment, request: (attempt: number) => Promise<T>): Promise<T> {
-  return retry(deps.clock, { timeout_ms: TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS, isRetriable: isUnavailable }, request);
+  return retry(deps.clock, { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, isRetriable: isUnavailable }, request);
 }
 
 /** Creates a namespace and waits for its default service account, without which pods are rejected. */
@@ -108,7 +108,7 @@ export async function createNamespace(labEnv: LabEnvironment, name: string): Pro
     }),
   );
   const isRetriable = (error: unknown) => isNotFound(error) || isUnavailable(error);
-  const options = { timeout_ms: TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS, isRetriable };
+  const options = { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, isRetriable };
   await retry(deps.clock, options, () => api.get(ServiceAccounts, "default", { namespace: name }));
 }
 
@@ -122,9 +122,9 @@ export async function removeNamespace(labEnv: LabEnvironment, name: string, wait
   // No grace period, to avoid waiting for processes that ignore SIGTERM.
   await ifFound(() => api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }));
   await ifFound(() => api.delete(Namespaces, name));
-  const end_ms = deps.clock.monotonic() + TIMEOUT_MS;
+  const endMs = deps.clock.monotonic() + TIMEOUT_MS;
   while (wait && (await ifFound(() => api.get(Namespaces, name)))) {
-    if (deps.clock.monotonic() > end_ms) throw new LabError((messages) => messages.namespaceStuck(name));
+    if (deps.clock.monotonic() > endMs) throw new LabError((messages) => messages.namespaceStuck(name));
     await sleep(deps.clock, POLL_INTERVAL_MS);
   }
   return "removed";

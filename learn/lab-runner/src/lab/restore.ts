@@ -17,8 +17,8 @@ export async function restore(control: Control, clock: Clock): Promise<void> {
     }),
     ...paused.map((target) => control.resume(target).catch(() => {})), // the component may have exited, or resumed with its node
   ]);
-  const end_ms = clock.monotonic() + TIMEOUT_MS;
-  while (clock.monotonic() < end_ms) {
+  const endMs = clock.monotonic() + TIMEOUT_MS;
+  while (clock.monotonic() < endMs) {
     const status = await control.status();
     if ([...status.nodes, ...status.components].every(({ state }) => state === "running")) return;
     await sleep(clock, POLL_INTERVAL_MS);

@@ -77,11 +77,11 @@ export class LabWatcher {
     const { clock, control } = this.deps;
     const uses = (variable: string) =>
       [...step.record.flatMap(({ value, when }) => [value, when]), step.done].some((e) => e?.uses(variable));
-    const poll = (what: string, period_ms: number, read: () => Promise<Partial<Observation>>) => {
+    const poll = (what: string, periodMs: number, read: () => Promise<Partial<Observation>>) => {
       this.failures.set(what, NO_RESPONSE);
       void repeat(
         clock,
-        period_ms,
+        periodMs,
         async () => {
           const found = await read().catch((error: Error) => error);
           if (signal.aborted) return;
@@ -139,7 +139,7 @@ export class LabWatcher {
 
   observation(): Observation {
     return {
-      at_ms: this.deps.clock.now(),
+      atMs: this.deps.clock.now(),
       ...this.observed,
       objects: Object.fromEntries([...this.informers].map(([resource, { lister }]) => [resource, lister.list()])),
       probe: Object.fromEntries([...this.probes].map(([name, run]) => [name, run.result])),

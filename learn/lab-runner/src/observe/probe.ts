@@ -9,7 +9,7 @@ const TIMEOUT_MS = 10_000;
 /** The object that probes change. */
 const COUNTER = "lab-writes";
 /** Bounds the number of distinct response bodies that are counted. */
-const BODIES_MAX = 100;
+const MAX_BODIES = 100;
 
 export interface ProbeDeps {
   clock: Clock;
@@ -25,11 +25,11 @@ export class ProbeRun {
   private readonly clock: Clock;
   private ok = 0;
   private failed = 0;
-  private gap_ms = 0;
-  private lastOk_ms: number | undefined;
+  private gapMs = 0;
+  private lastOkMs: number | undefined;
   private readonly answers = new Map<string, number>();
-  private first: { at_ms: number; text: string } | undefined;
-  private last: { at_ms: number; text: string } | undefined;
+  private first: { atMs: number; text: string } | undefined;
+  private last: { atMs: number; text: string } | undefined;
 
   constructor(probe: Probe, deps: ProbeDeps, signal: AbortSignal, changed: () => void) {
     this.clock = deps.clock;
@@ -42,28 +42,28 @@ export class ProbeRun {
       }
       changed();
     };
-    void repeat(deps.clock, probe.every_ms, once, signal);
+    void repeat(deps.clock, probe.everyMs, once, signal);
   }
 
   private succeeded(text: string): void {
-    const at_ms = this.clock.monotonic();
+    const atMs = this.clock.monotonic();
     this.ok++;
-    this.gap_ms = Math.max(this.gap_ms, at_ms - (this.lastOk_ms ?? at_ms));
-    this.lastOk_ms = at_ms;
-    this.first ??= { at_ms, text };
-    this.last = { at_ms, text };
-    if (this.answers.size < BODIES_MAX || this.answers.has(text)) this.answers.set(text, (this.answers.get(text) ?? 0) + 1);
+    this.gapMs = Math.max(this.gapMs, atMs - (this.lastOkMs ?? atMs));
+    this.lastOkMs = atMs;
+    this.first ??= { atMs, text };
+    this.last = { atMs, text };
+    if (this.answers.size < MAX_BODIES || this.answers.has(text)) this.answers.set(text, (this.answers.get(text) ?? 0) + 1);
   }
 
   get result(): ProbeResult {
-    const silence_ms = this.lastOk_ms === undefined ? 0 : this.clock.monotonic() - this.lastOk_ms;
+    const silenceMs = this.lastOkMs === undefined ? 0 : this.clock.monotonic() - this.lastOkMs;
     const { first, last } = this;
-    const seconds = first && last ? (last.at_ms - first.at_ms) / 1000 : 0;
+    const seconds = first && last ? (last.atMs - first.atMs) / 1000 : 0;
     return {
       ok: this.ok,
       failed: this.failed,
-      gap: Math.max(this.gap_ms, silence_ms) / 1000,
-      silence: silence_ms / 1000,
+      gap: Math.max(this.gapMs, silenceMs) / 1000,
+      silence: silenceMs / 1000,
       answers: Object.fromEntries(this.answers),
       rates: first && last && seconds > 0 ? rates(first.text, last.text, seconds) : {},
       seconds,

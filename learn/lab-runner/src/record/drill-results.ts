@@ -39,7 +39,7 @@ function reportOf(student: string, key: string, lines: readonly string[]): Omit<
       ? { outcome: progress.outcome, points: pointsOf(attempt) }
       : { outcome: "unfinished" as const, points: 0 }),
     hints: hinted.length,
-    minutes: Math.round(elapsedOf(attempt, entries.at(-1)?.at_ms ?? started.at_ms) / 6000) / 10,
+    minutes: Math.round(elapsedOf(attempt, entries.at(-1)?.atMs ?? started.atMs) / 6000) / 10,
   };
   if (started.student !== student) return { ...report, problem: "copied" };
   return isInOrder(entries) ? report : { ...report, problem: "impossible-times" };

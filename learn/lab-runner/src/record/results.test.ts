@@ -33,12 +33,12 @@ function resultsOf(student: string, values = valuesFor(LAB.name, LAB.spec, stude
   const home = join(dir, student);
   const key = SigningKey.open(join(home, "key.pem"));
   const entries: Entry[] = [
-    { at_ms: 0, type: "started", run: String(++runs), lab: LAB.name, student, values },
-    { at_ms: 60_000, type: "answered", question: "seconds", value: "5" },
-    { at_ms: 60_000, type: "hinted", step: "predict" },
-    { at_ms: 60_000, type: "done", step: "predict" },
-    { at_ms: 90_000, type: "recorded", name: "gap", value: 2 },
-    { at_ms: 90_000, type: "done", step: "break" },
+    { atMs: 0, type: "started", run: String(++runs), lab: LAB.name, student, values },
+    { atMs: 60_000, type: "answered", question: "seconds", value: "5" },
+    { atMs: 60_000, type: "hinted", step: "predict" },
+    { atMs: 60_000, type: "done", step: "predict" },
+    { atMs: 90_000, type: "recorded", name: "gap", value: 2 },
+    { atMs: 90_000, type: "done", step: "break" },
   ];
   const archive = fileArchive(home);
   new Journal(archive, archive.pathFor(`heal-${runs}`), key).append(entries);
@@ -79,9 +79,9 @@ test("two processes may append concurrently", () => {
   const key = SigningKey.open(join(dir, "key.pem"));
   const a = new Journal(archive, path, key);
   const b = new Journal(archive, path, key);
-  a.append([{ at_ms: 0, type: "started", run: "x", lab: LAB.name, student: "s", values: valuesFor(LAB.name, LAB.spec, "s") }]);
-  b.append([{ at_ms: 1, type: "hinted", step: "predict" }]);
-  a.append([{ at_ms: 2, type: "hinted", step: "predict" }]);
+  a.append([{ atMs: 0, type: "started", run: "x", lab: LAB.name, student: "s", values: valuesFor(LAB.name, LAB.spec, "s") }]);
+  b.append([{ atMs: 1, type: "hinted", step: "predict" }]);
+  a.append([{ atMs: 2, type: "hinted", step: "predict" }]);
   const [lines] = journalsOf(archive, "s");
   assert.deepEqual(problems({ kind: "LabResults", student: "s", key: key.public, runs: [lines!] }), [undefined]);
 });

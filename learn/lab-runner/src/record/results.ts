@@ -36,7 +36,7 @@ export const journalsOf = (archive: Archive, student: string, start: "started" |
       const entry = first ? entryIn<{ type: string; student?: string }>(first) : undefined;
       return entry?.type === start && entry.student === student;
     })
-    .sort(([a], [b]) => entryIn(a!).at_ms - entryIn(b!).at_ms);
+    .sort(([a], [b]) => entryIn(a!).atMs - entryIn(b!).atMs);
 
 /** Keeps the run of each lab that got furthest, and the later one of two that got equally far. */
 export function bestRuns(runs: readonly string[][], labs: ReadonlyMap<string, Lab>): string[][] {
@@ -91,5 +91,5 @@ function statistics(lab: Lab, run: Run): Pick<Report, "steps" | "predictions" | 
 
 /** Concurrent writers may append slightly out of order. */
 const REORDER_TOLERANCE_MS = 2_000;
-export const isInOrder = (entries: readonly { at_ms: number }[]): boolean =>
-  entries.every(({ at_ms }, i) => at_ms >= (entries[i - 1]?.at_ms ?? at_ms) - REORDER_TOLERANCE_MS);
+export const isInOrder = (entries: readonly { atMs: number }[]): boolean =>
+  entries.every(({ atMs }, i) => atMs >= (entries[i - 1]?.atMs ?? atMs) - REORDER_TOLERANCE_MS);

@@ -134,7 +134,7 @@ export class LabServer {
   }
 
   private record(entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string }): void {
-    this.open?.journal.append([{ at_ms: this.clock.now(), ...entry }]);
+    this.open?.journal.append([{ atMs: this.clock.now(), ...entry }]);
   }
 
   private find(query: string): string {

@@ -16,17 +16,17 @@ const FIRST_POLL_TIMEOUT_MS = 15_000;
  * Runs a lab's solution step by step. Resolves to a description of the failure, or undefined. Each step must be incomplete before its
  * solution and complete after it, and the texts must not reference unknown values.
  * @param archive for the journal, which is deleted afterwards
- * @param limit_ms how long a step may take after its solution
+ * @param limitMs how long a step may take after its solution
  */
 export async function runSolution(
   labEnv: LabEnvironment,
   found: FoundLab,
-  { archive, limit_ms, signal }: { archive: Archive; limit_ms: number; signal: AbortSignal },
+  { archive, limitMs, signal }: { archive: Archive; limitMs: number; signal: AbortSignal },
 ): Promise<string | undefined> {
   try {
     const journal = await setUpLab(labEnv, found, archive, () => {});
     return (
-      (await runSteps(labEnv, found.lab, journal, limit_ms, signal)) ?? findTextErrors(labEnv, found, replay(found.lab, journal.read()))
+      (await runSteps(labEnv, found.lab, journal, limitMs, signal)) ?? findTextErrors(labEnv, found, replay(found.lab, journal.read()))
     );
   } finally {
     await tearDownLab(labEnv, false);
@@ -38,7 +38,7 @@ async function runSteps(
   labEnv: LabEnvironment,
   lab: Lab,
   journal: Journal,
-  limit_ms: number,
+  limitMs: number,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { clock } = labEnv.deps;
@@ -53,9 +53,9 @@ async function runSteps(
       await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
       if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
       const { code, output, errors } = await scripts.run(`${ANSWER}${solution}`, signal);
-      journal.append(answersIn(output).map(([question, value]) => ({ at_ms: clock.now(), type: "answered", question, value })));
+      journal.append(answersIn(output).map(([question, value]) => ({ atMs: clock.now(), type: "answered", question, value })));
       // The step's measurements may still be running when the script exits.
-      if (code === 0) await Promise.race([watching, sleep(clock, limit_ms, signal)]);
+      if (code === 0) await Promise.race([watching, sleep(clock, limitMs, signal)]);
       stepFinished.abort();
       await watching;
       if (code !== 0) return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
@@ -76,8 +76,8 @@ async function runSteps(
  * never complete.
  */
 async function waitForFirstPoll(tracker: ProgressTracker, clock: Clock, signal: AbortSignal): Promise<void> {
-  const end_ms = clock.now() + FIRST_POLL_TIMEOUT_MS;
-  while (!tracker.hasStarted && clock.now() < end_ms && !signal.aborted) await sleep(clock, POLL_INTERVAL_MS, signal);
+  const endMs = clock.now() + FIRST_POLL_TIMEOUT_MS;
+  while (!tracker.hasStarted && clock.now() < endMs && !signal.aborted) await sleep(clock, POLL_INTERVAL_MS, signal);
 }
 
 /** Lets solutions answer questions without spawning the CLI. */

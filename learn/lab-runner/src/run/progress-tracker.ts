@@ -94,7 +94,7 @@ export class ProgressTracker {
   missing(): Missing[] {
     const { run } = this;
     const step = this.lab.spec.steps[run.step];
-    const nothing = { at_ms: this.labEnv.deps.clock.now(), objects: {} };
+    const nothing = { atMs: this.labEnv.deps.clock.now(), objects: {} };
     return step ? missingIn(step, run, this.labWatcher?.observation() ?? nothing) : [];
   }
 

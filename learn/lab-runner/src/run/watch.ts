@@ -24,7 +24,7 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
   const lineReader = input && createInterface({ input });
   lineReader?.on("line", (line) => handleLine(line.trim(), tracker.run));
   const write = (entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string }) =>
-    journal.append([{ at_ms: labEnv.deps.clock.now(), ...entry }]);
+    journal.append([{ atMs: labEnv.deps.clock.now(), ...entry }]);
   const handleLine = (line: string, run: Run) => {
     const step = lab.spec.steps[run.step];
     if (!step || line === "") return;

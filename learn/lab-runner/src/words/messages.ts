@@ -131,8 +131,8 @@ export const MESSAGES: Record<Language, Messages> = {
     },
     unobserved: (what) =>
       `No se puede ver si este paso está hecho, porque el clúster no ha respondido (${what}). Inténtalo de nuevo o mira \`flotilla status\`.`,
-    busy: ({ cores, perCore, peakPerCore, late_ms }) =>
-      `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${formatValue(perCore, "es")} procesos a la vez (como mucho ${formatValue(peakPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(late_ms)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
+    busy: ({ cores, perCore, peakPerCore, lateMs }) =>
+      `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${formatValue(perCore, "es")} procesos a la vez (como mucho ${formatValue(peakPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(lateMs)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
     measured: "Este paso mide algo mientras trabajas. Deja abierto `flotilla lab check --watch` en otra terminal.",
     stopped: "La práctica ha terminado y el clúster está como antes.",
     nothingToStop: "No hay ninguna práctica en curso.",

@@ -13,14 +13,14 @@ import { SimulatedKubeletClient } from "./kubelet-client.ts";
 
 export interface Retention {
   /** How many events per resource the watch cache retains for watches that reconnect. */
-  readonly history_max: number;
+  readonly maxHistory: number;
   /** The etcd compaction interval. Old revisions are retained for one to two intervals. */
-  readonly compaction_ms: number;
-  readonly eventTtl_seconds: number;
+  readonly compactionMs: number;
+  readonly eventTtlSeconds: number;
 }
 
 /** Upstream's defaults. */
-const RETENTION = { compaction_ms: 300_000, eventTtl_seconds: 3600 };
+const RETENTION = { compactionMs: 300_000, eventTtlSeconds: 3600 };
 
 export interface ApiServerOptions {
   /** The address that the server advertises. */
@@ -86,14 +86,14 @@ export function apiServer(options: ApiServerOptions): Program {
 /** Upstream's defaults, with RBAC and the Node authorizer as kubeadm sets them. */
 function configOf({ address, etcdServers, nodes, retention, failover = "default" }: ApiServerOptions): Config {
   const flag = (name: string) => flagValue(failover, "kube-apiserver", name);
-  const { compaction_ms, eventTtl_seconds } = retention ?? RETENTION;
+  const { compactionMs, eventTtlSeconds } = retention ?? RETENTION;
   const issuer = "https://kubernetes.default.svc.cluster.local";
   return {
-    etcd: { servers: [...etcdServers], tls: {}, ...(retention && { history_max: retention.history_max }) },
-    compaction_ms,
+    etcd: { servers: [...etcdServers], tls: {}, ...(retention && { maxHistory: retention.maxHistory }) },
+    compactionMs,
     tolerations: {
-      notReady_seconds: flag("default-not-ready-toleration-seconds"),
-      unreachable_seconds: flag("default-unreachable-toleration-seconds"),
+      notReadySeconds: flag("default-not-ready-toleration-seconds"),
+      unreachableSeconds: flag("default-unreachable-toleration-seconds"),
     },
     bindAddress: address,
     securePort: 6443,
@@ -105,21 +105,21 @@ function configOf({ address, etcdServers, nodes, retention, failover = "default"
     privileged: true,
     bootstrapTokens: false,
     serviceAccounts: { verify: [], sign: undefined, issuers: [issuer], audiences: [issuer] },
-    tokenLifetimes: { maxExpiration_seconds: 0, extendExpiration: true },
+    tokenLifetimes: { maxExpirationSeconds: 0, extendExpiration: true },
     authorizationModes: ["Node", "RBAC"],
     enableAdmission: [],
     pluginSettings: undefined,
     disableAdmission: [],
     serviceCidrs: [parseCidr("10.96.0.0/12")!],
     nodePorts: { first: 30_000, last: 32_767 },
-    eventTtl_seconds,
-    endpointLeaseTtl_seconds: flag("endpoint-lease-ttl") / 1000,
+    eventTtlSeconds,
+    endpointLeaseTtlSeconds: flag("endpoint-lease-ttl") / 1000,
     maxInflight: { reading: 400, mutating: 200 },
-    requestTimeout_ms: 60_000,
-    minRequestTimeout_seconds: 1800,
+    requestTimeoutMs: 60_000,
+    minRequestTimeoutSeconds: 1800,
     goawayChance: 0,
-    livezGracePeriod_ms: 0,
-    shutdownDelay_ms: 0,
+    livezGracePeriodMs: 0,
+    shutdownDelayMs: 0,
     fairness: true,
     encryption: undefined,
     audit: { policy: undefined, log: undefined, webhook: undefined },

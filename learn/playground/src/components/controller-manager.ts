@@ -13,8 +13,8 @@ export function controllerManager(
 ): Program {
   const config = {
     ...defaultConfig,
-    nodeMonitorPeriod_ms: flagValue(failover, "kube-controller-manager", "node-monitor-period"),
-    nodeMonitorGracePeriod_ms: flagValue(failover, "kube-controller-manager", "node-monitor-grace-period"),
+    nodeMonitorPeriodMs: flagValue(failover, "kube-controller-manager", "node-monitor-period"),
+    nodeMonitorGracePeriodMs: flagValue(failover, "kube-controller-manager", "node-monitor-grace-period"),
   };
   return (process) => {
     const { clock, random, log } = process;

@@ -16,7 +16,7 @@ export const electionOf = (name: string, identity: string, failover: Failover): 
   namespace: "kube-system",
   name,
   identity,
-  leaseDuration_ms: flagValue(failover, "kube-scheduler", "leader-elect-lease-duration"),
-  renewDeadline_ms: flagValue(failover, "kube-scheduler", "leader-elect-renew-deadline"),
-  retryPeriod_ms: flagValue(failover, "kube-scheduler", "leader-elect-retry-period"),
+  leaseDurationMs: flagValue(failover, "kube-scheduler", "leader-elect-lease-duration"),
+  renewDeadlineMs: flagValue(failover, "kube-scheduler", "leader-elect-renew-deadline"),
+  retryPeriodMs: flagValue(failover, "kube-scheduler", "leader-elect-retry-period"),
 });

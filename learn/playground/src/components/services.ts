@@ -9,7 +9,7 @@ import type { Program } from "../virtual/supervisor.ts";
 import { connect } from "./access.ts";
 import { PolicyEnforcer } from "./policies.ts";
 
-const TTL_S = 30;
+const TTL_SECONDS = 30;
 const DNS_PORT = 53;
 const POD_RANGES = ["10.244.0.0/16"];
 
@@ -83,7 +83,7 @@ export class ServiceNetwork implements ServiceRoutes {
   /** Resolves an FQDN such as "web.default.svc.cluster.local". Returns nothing if NetworkPolicies keep the client's address from DNS. */
   lookUp(name: string, client: string): string[] {
     if (!this.policies.allows(client, NAME_SERVER, DNS_PORT, "UDP")) return [];
-    const config = { domain: DOMAIN, ttl_seconds: TTL_S, serial: () => 0, pods: true };
+    const config = { domain: DOMAIN, ttlSeconds: TTL_SECONDS, serial: () => 0, pods: true };
     const answer = this.clusterState && answerZone({ name, type: "A" }, this.clusterState, config);
     return (answer?.answers ?? []).flatMap((record) => (record.type === "A" ? [record.data] : []));
   }

@@ -39,7 +39,7 @@ export interface ContainerOptions {
   readonly network: PodNetwork;
   /** Resolves a host name. */
   readonly lookUp: (name: string) => readonly string[];
-  readonly memoryLimit_bytes: number;
+  readonly memoryLimitBytes: number;
   readonly reportBug: System["reportBug"];
   /** Starts the main process (PID 1) and returns its exit code. */
   readonly first: (container: Container, started: (process: Process) => void) => Promise<number>;
@@ -57,14 +57,14 @@ export class Container {
   readonly api: ContainerApi;
   private readonly memory = new Map<Process, number>();
   private readonly cpuUsage = new Map<Process, number>();
-  memoryLimit_bytes: number;
+  memoryLimitBytes: number;
   private mainProcess: Process | undefined;
   private isOutOfMemory = false;
 
   constructor(options: ContainerOptions) {
     const { clock, random, hostname, reportBug } = options;
     this.options = options;
-    this.memoryLimit_bytes = options.memoryLimit_bytes;
+    this.memoryLimitBytes = options.memoryLimitBytes;
     this.log = new ContainerLog(clock);
     this.api = this.createApi();
     this.system = {
@@ -120,7 +120,7 @@ export class Container {
     this.mainProcess?.kill(KILLED);
   }
 
-  get memory_bytes(): number {
+  get memoryBytes(): number {
     return [...this.system.processes.values()].reduce((sum, process) => sum + (this.memory.get(process) ?? MEMORY_BYTES), 0);
   }
 
@@ -209,9 +209,9 @@ export class Container {
         const { hostname, port } = new URL(target);
         return this.options.network.dial(this.options.endpoint, resolve(hostname)[0], Number(port), events);
       },
-      setMemory: (process, memory_bytes) => {
-        this.memory.set(process, memory_bytes);
-        if (this.memory_bytes <= this.memoryLimit_bytes) return;
+      setMemory: (process, memoryBytes) => {
+        this.memory.set(process, memoryBytes);
+        if (this.memoryBytes <= this.memoryLimitBytes) return;
         this.isOutOfMemory = true;
         this.kill();
       },

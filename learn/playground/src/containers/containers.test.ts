@@ -13,14 +13,14 @@ const playground = new Playground(simulator);
 let system: System;
 
 /** Runs a script on the simulated host. Returns its output, followed by the exit code if that isn't 0. */
-async function run(script: string, stdin = "", limit_ms = 120_000): Promise<string> {
+async function run(script: string, stdin = "", limitMs = 120_000): Promise<string> {
   let text = "";
   const output = { write: (more: string) => void (text += more) };
   const process: Process = loginOn(system, { input: Input.of(stdin), output, errors: output });
   let code: number | undefined;
   void process.run(() => shellOf(process, "sh").main(script)).then((result) => (code = result));
-  for (let waited_ms = 0; code === undefined; waited_ms += 50) {
-    if (waited_ms > limit_ms) process.kill(124);
+  for (let waitedMs = 0; code === undefined; waitedMs += 50) {
+    if (waitedMs > limitMs) process.kill(124);
     await simulator.run(50, () => {});
   }
   return code === 0 ? text : `${text}(${code})`;

@@ -25,7 +25,7 @@ export interface ContainerApi {
   /** The underlay network, for containers that run real components. */
   readonly components: SimNetwork;
   /** Sets a process's memory usage. A container that exceeds its limit is OOM-killed. */
-  setMemory(process: Process, memory_bytes: number): void;
+  setMemory(process: Process, memoryBytes: number): void;
   /** Sets a process's CPU usage. */
   setCpu(process: Process, cores: number): void;
 }
@@ -42,7 +42,7 @@ export interface Image {
   readonly names: readonly string[];
   /** The tags that exist. Others can't be pulled. */
   readonly tags: RegExp;
-  readonly size_mb: number;
+  readonly sizeMb: number;
   /** Like ENTRYPOINT of a Dockerfile: the pod's `command` replaces it. */
   readonly command?: readonly string[];
   /** Like CMD of a Dockerfile: the pod's `args` replace it. */

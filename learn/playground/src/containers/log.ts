@@ -3,7 +3,7 @@ import type { LogFile, LogSource } from "@flotilla/kubelet/core";
 import type { Output } from "@flotilla/shell";
 
 /** The log is rotated at this size. In a real cluster, the limit is 10 MiB. */
-const BYTES_MAX = 512 * 1024;
+const MAX_BYTES = 512 * 1024;
 
 /** An append-only file. */
 class Text implements LogFile {
@@ -107,7 +107,7 @@ export class ContainerLog implements LogSource {
   }
 
   private add(stream: string, tag: string, line: string): void {
-    if (this.file.length > BYTES_MAX) this.file = new Text();
+    if (this.file.length > MAX_BYTES) this.file = new Text();
     const time = new Date(this.clock.now()).toISOString().replace("Z", "000000Z");
     this.file.add(`${time} ${stream} ${tag} ${line}\n`);
     this.notifyReaders();

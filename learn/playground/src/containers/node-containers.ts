@@ -26,7 +26,7 @@ const NDOTS = 5;
 const KILLED = 137;
 
 /** In CRI, a limit of 0 means none. */
-const limitOf = (limit_bytes: number): number => limit_bytes || Number.POSITIVE_INFINITY;
+const limitOf = (limitBytes: number): number => limitBytes || Number.POSITIVE_INFINITY;
 
 function resolvConf({ dnsConfig }: PodSandboxConfig): string {
   const { searches = [], servers = [], options = [] } = dnsConfig ?? {};
@@ -105,7 +105,7 @@ export class NodeContainers implements ContainerBackend {
       endpoint: this.endpointOf(address ?? this.deps.address),
       lookUp: (host) => this.lookUp(host, sandbox, address ?? this.deps.address),
       hasReadOnlyRoot: config.linux?.securityContext?.readonlyRootfs ?? false,
-      memoryLimit_bytes: limitOf(Number(config.linux?.resources?.memoryLimitInBytes ?? 0)),
+      memoryLimitBytes: limitOf(Number(config.linux?.resources?.memoryLimitInBytes ?? 0)),
       reportBug: bugReporter(this.deps.simulator),
       first: (one, started) => (tty ? withTerminal : withoutTerminal)(one, argv, typed, started),
     });
@@ -117,11 +117,11 @@ export class NodeContainers implements ContainerBackend {
       log: container.log,
       terminate: () => container.stop(),
       kill: () => container.kill(),
-      exec: (probe, timeout_s) => this.exec(container, probe, timeout_s),
-      limitMemory(limit_bytes) {
-        container.memoryLimit_bytes = limitOf(limit_bytes);
+      exec: (probe, timeoutSeconds) => this.exec(container, probe, timeoutSeconds),
+      limitMemory(limitBytes) {
+        container.memoryLimitBytes = limitOf(limitBytes);
       },
-      usage: () => ({ cores: container.cores, memory_bytes: container.memory_bytes }),
+      usage: () => ({ cores: container.cores, memoryBytes: container.memoryBytes }),
     };
   }
 
@@ -147,7 +147,7 @@ export class NodeContainers implements ContainerBackend {
     );
   }
 
-  private async exec(container: Container, command: string[], timeout_s: number): Promise<ExecSyncResponse> {
+  private async exec(container: Container, command: string[], timeoutSeconds: number): Promise<ExecSyncResponse> {
     const startErrorText = container.startError(command[0]);
     if (startErrorText) throw new RpcError(Code.UNKNOWN, `failed to exec in container: ${startErrorText}`);
     let text = "";
@@ -157,7 +157,9 @@ export class NodeContainers implements ContainerBackend {
       process = started;
     });
     try {
-      const exitCode = await (timeout_s > 0 ? withTimeout(this.clock, timeout_s * 1000, (signal) => raceAbort(signal, exited)) : exited);
+      const exitCode = await (timeoutSeconds > 0
+        ? withTimeout(this.clock, timeoutSeconds * 1000, (signal) => raceAbort(signal, exited))
+        : exited);
       return ExecSyncResponse.create({ stdout: Buffer.from(text), exitCode });
     } catch (error) {
       if ((error as Error).name !== "TimeoutError") throw error;

@@ -7,7 +7,7 @@ import { IMAGES, imageOf } from "./images/index.ts";
 
 /** The registry's latency and throughput. */
 const LATENCY_MS = 300;
-const MB_PER_S = 50;
+const MB_PER_SECOND = 50;
 
 const BYTES_PER_MB = 1_000_000;
 
@@ -49,13 +49,13 @@ export class ImageStore {
     await sleep(this.clock, LATENCY_MS);
     const found = imageOf(name);
     if (!found) throw new RpcError(Code.NOT_FOUND, notFound(name));
-    await sleep(this.clock, (found.size_mb / MB_PER_S) * 1000);
+    await sleep(this.clock, (found.sizeMb / MB_PER_SECOND) * 1000);
     this.add(name, found);
     return name;
   }
 
-  private add(name: string, { size_mb }: Image): void {
-    this.pulledImages.set(withDefaultTag(name), Pulled.create({ id: name, repoTags: [name], size: size_mb * BYTES_PER_MB }));
+  private add(name: string, { sizeMb }: Image): void {
+    this.pulledImages.set(withDefaultTag(name), Pulled.create({ id: name, repoTags: [name], size: sizeMb * BYTES_PER_MB }));
   }
 }
 

@@ -34,12 +34,12 @@ export const collectors = (sources: Sources, playground: Playground): Collector<
   writeProbe(sources),
 ];
 
-function processes({ clock, live, nodes, since_ms }: Sources): Collector<Playground> {
+function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playground> {
   const known = new Map<string, { pid: number; state: string; startedAt: number }>();
   return {
     name: "processes",
-    watched_ms: 50,
-    idle_ms: 50,
+    watchedMs: 50,
+    idleMs: 50,
     poll({ cluster }) {
       const now = clock.now();
       for (const [at, nodeComponent] of componentsOf(cluster).entries()) {
@@ -51,7 +51,7 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Playgro
           live.report({ type: "process-exited", at: now, process: key, pid: before.pid });
         if (before && before.pid !== pid) live.report({ type: "process-started", at: now, process: key, pid });
         known.set(key, { pid, state, startedAt });
-        live.set(key, { state, pid, restarts, ...(nodeComponent.starts > 0 && { startedAt: Math.max(startedAt, since_ms) }) });
+        live.set(key, { state, pid, restarts, ...(nodeComponent.starts > 0 && { startedAt: Math.max(startedAt, sinceMs) }) });
       }
       for (const { facts, state } of cluster.nodes) {
         const key: Key<"node"> = `node/${facts.name}`;
@@ -66,12 +66,12 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Playgro
 }
 
 /** Collects the status of the etcd members. */
-function members({ clock, live, unknown, since_ms }: Sources): Collector<Playground> {
-  const traces = new RaftTraces(live, since_ms);
+function members({ clock, live, unknown, sinceMs }: Sources): Collector<Playground> {
+  const traces = new RaftTraces(live, sinceMs);
   return {
     name: "members",
-    watched_ms: 20,
-    idle_ms: 20,
+    watchedMs: 20,
+    idleMs: 20,
     poll({ cluster }) {
       for (const [name, member] of cluster.members) {
         const key: Key<"member"> = `member/${name}`;
@@ -96,16 +96,16 @@ function members({ clock, live, unknown, since_ms }: Sources): Collector<Playgro
 
 /** Collects the rate of connections to each Service's endpoints. */
 function connections({ clock, live }: Sources): Collector<Playground> {
-  let polled_ms = clock.monotonic();
+  let polledMs = clock.monotonic();
   return {
     name: "connections",
-    watched_ms: 3000,
-    idle_ms: 3000,
+    watchedMs: 3000,
+    idleMs: 3000,
     poll({ cluster }) {
-      const interval_ms = clock.monotonic() - polled_ms;
-      if (interval_ms === 0) return;
-      polled_ms += interval_ms;
-      setConnectionRates(live, ratesBetween([], cluster.serviceNetwork.takeConnections(), interval_ms));
+      const intervalMs = clock.monotonic() - polledMs;
+      if (intervalMs === 0) return;
+      polledMs += intervalMs;
+      setConnectionRates(live, ratesBetween([], cluster.serviceNetwork.takeConnections(), intervalMs));
     },
   };
 }
@@ -114,8 +114,8 @@ function connections({ clock, live }: Sources): Collector<Playground> {
 function usage({ nodes }: Sources): Collector<Playground> {
   return {
     name: "usage",
-    watched_ms: 1000,
-    idle_ms: undefined,
+    watchedMs: 1000,
+    idleMs: undefined,
     poll({ cluster }) {
       for (const { facts, runtime } of cluster.nodes) {
         const known = nodes.get(facts.name);
@@ -129,20 +129,19 @@ function usage({ nodes }: Sources): Collector<Playground> {
 
 /** Collects the request rate of each API server. */
 function traffic({ clock, live }: Sources): Collector<Playground> {
-  const before = new Map<string, { reads: number; writes: number; errors: number; at_ms: number }>();
+  const before = new Map<string, { reads: number; writes: number; errors: number; atMs: number }>();
   return {
     name: "traffic",
-    watched_ms: 1000,
-    idle_ms: undefined,
+    watchedMs: 1000,
+    idleMs: undefined,
     async poll({ servers }) {
       for (const [node, { metrics }] of servers) {
         const counters = await Promise.all(COUNTED.map((name) => countersOf(metrics.registry, name)));
-        const counts = { ...requestCounts(counters.flat()), at_ms: clock.monotonic() };
+        const counts = { ...requestCounts(counters.flat()), atMs: clock.monotonic() };
         const last = before.get(node);
         before.set(node, counts);
         if (!last || counts.reads < last.reads) continue;
-        const rate = (what: "reads" | "writes" | "errors") =>
-          Math.round(((counts[what] - last[what]) * 1000) / (counts.at_ms - last.at_ms));
+        const rate = (what: "reads" | "writes" | "errors") => Math.round(((counts[what] - last[what]) * 1000) / (counts.atMs - last.atMs));
         live.set(`traffic/${node}`, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
       }
     },

@@ -17,8 +17,8 @@ async function startMembers(seed: number, fastFailover = false) {
   const live = new LiveTable(() => {});
   const traces = new RaftTraces(live, 0);
   const events: ClusterEvent[] = [];
-  const pass = async (duration_ms: number) => {
-    for (let passed_ms = 0; passed_ms < duration_ms; passed_ms += POLL_INTERVAL_MS) {
+  const pass = async (durationMs: number) => {
+    for (let passedMs = 0; passedMs < durationMs; passedMs += POLL_INTERVAL_MS) {
       await simulator.run(POLL_INTERVAL_MS, () => {});
       for (const { name, running } of members) if (running) traces.report(name, running.replica.traceAfter(traces.position(name)));
       events.push(...(live.take(0)?.events ?? []));

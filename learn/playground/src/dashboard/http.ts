@@ -8,7 +8,7 @@ import type { RunningServer } from "../components/api-server.ts";
 import { FakeSocket } from "../virtual/channels.ts";
 import { FakeRequest, FakeResponse } from "../virtual/http.ts";
 
-const LIMITS = { requestTimeout_ms: 60_000, goawayChance: 0 };
+const LIMITS = { requestTimeoutMs: 60_000, goawayChance: 0 };
 
 /** @param server returns the API server for the next request, or undefined if none is running */
 export function httpTransport(server: () => RunningServer | undefined): HttpTransport & Required<Connection> {

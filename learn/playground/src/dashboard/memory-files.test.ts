@@ -8,10 +8,10 @@ test("finished recording segments are compressed and read back unchanged, also a
   const events = files.of("events");
   for (const line of text.match(/.*\n/g)!) events.append(1, line);
   events.append(2, "new\n");
-  const size_bytes = await events.pack(1);
-  assert.ok(size_bytes < text.length / 10, `${size_bytes} bytes`);
+  const sizeBytes = await events.pack(1);
+  assert.ok(sizeBytes < text.length / 10, `${sizeBytes} bytes`);
   assert.deepEqual(events.list(), [
-    { start: 1, bytes: size_bytes },
+    { start: 1, bytes: sizeBytes },
     { start: 2, bytes: 4 },
   ]);
   const after = new MemoryFiles(JSON.parse(JSON.stringify(files.save()))).of("events");

@@ -11,14 +11,14 @@ const STEP_MS = 100;
 const TIMEOUT_MS = 60_000;
 
 const open = (scenario: Scenario, saved?: SavedCluster): Opened => {
-  const opened = openCluster({ scenario, saved, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 2 });
+  const opened = openCluster({ scenario, saved, seed: 1, nowMs: Date.UTC(2026, 0, 1), speed: () => 2 });
   opened.scenarioDone.catch(() => {}); // the tests that expect a failure check it
   return opened;
 };
 
 async function until(what: string, { simulator }: Opened, condition: () => boolean): Promise<void> {
-  for (let waited_ms = 0; !condition(); waited_ms += STEP_MS) {
-    assert.ok(waited_ms < TIMEOUT_MS, `${what}: not after ${TIMEOUT_MS} ms`);
+  for (let waitedMs = 0; !condition(); waitedMs += STEP_MS) {
+    assert.ok(waitedMs < TIMEOUT_MS, `${what}: not after ${TIMEOUT_MS} ms`);
     await simulator.run(STEP_MS, () => {});
     // Compression runs in real time, not simulated time.
     await new Promise<void>((resolve) => void setImmediate(resolve));
@@ -100,13 +100,13 @@ test("a saved cluster resumes with its pods, leaders, failed nodes and recording
 });
 
 test("with the same seed, a scenario ends in the same state", async () => {
-  const run = async (steps_ms: number) => {
+  const run = async (stepsMs: number) => {
     const opened = open({
       seed: 7,
       objects: [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } }],
       steps: ["after 3s kill etcd-leader"],
     });
-    while (opened.simulator.now_ms < 20_001) await opened.simulator.run(steps_ms, () => {});
+    while (opened.simulator.nowMs < 20_001) await opened.simulator.run(stepsMs, () => {});
     return opened.states;
   };
   const states = await run(20_001);

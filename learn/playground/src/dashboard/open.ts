@@ -11,7 +11,7 @@ import type { SavedCluster } from "./saved.ts";
 import { recordStates } from "./states.ts";
 
 /** Up to this speed, every poll of the cluster can make a visible difference. */
-const FULL_POLLING_SPEED_MAX = 2;
+const MAX_FULL_POLLING_SPEED = 2;
 
 export interface OpenOptions {
   readonly scenario: Scenario;
@@ -20,7 +20,7 @@ export interface OpenOptions {
   readonly drill?: ActiveDrill | undefined;
   /** The seed and Unix time to use if the scenario has no seed. */
   readonly seed: number;
-  readonly now_ms: number;
+  readonly nowMs: number;
   /** Returns the simulation speed, which is saved with the cluster. */
   readonly speed: () => number;
 }
@@ -39,13 +39,13 @@ export interface Opened {
  * Starts a cluster and runs a scenario in it. With a seed, the run is deterministic on any platform: the clock starts at a fixed time, and
  * all microtasks are flushed between events, which is slower.
  */
-export function openCluster({ scenario, saved, drill, seed, now_ms, speed }: OpenOptions): Opened {
+export function openCluster({ scenario, saved, drill, seed, nowMs, speed }: OpenOptions): Opened {
   const simulator =
     scenario.seed === undefined
-      ? new LoggingSimulator(seed, undefined, undefined, saved?.at ?? now_ms)
+      ? new LoggingSimulator(seed, undefined, undefined, saved?.at ?? nowMs)
       : new LoggingSimulator(scenario.seed, undefined, flushAllMicrotasks);
   // A seeded run must not depend on the speed, so its poll intervals are fixed.
-  const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / FULL_POLLING_SPEED_MAX) : 1);
+  const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / MAX_FULL_POLLING_SPEED) : 1);
   const playground = new Playground(simulator, saved, pace, saved?.failover ?? scenario.failover);
   playground.drill = drill;
   const states = scenario.seed === undefined ? [] : recordStates(simulator, playground.cluster);

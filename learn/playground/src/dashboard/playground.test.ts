@@ -37,9 +37,9 @@ function setUp() {
   };
   receive({ kind: "open", id: 0, path: "stream" });
   playground.start();
-  const until = async (what: string, condition: () => boolean, limit_ms = 30_000) => {
-    for (let waited_ms = 0; !condition(); waited_ms += STEP_MS) {
-      assert.ok(waited_ms < limit_ms, `${what}: not after ${limit_ms} ms`);
+  const until = async (what: string, condition: () => boolean, limitMs = 30_000) => {
+    for (let waitedMs = 0; !condition(); waitedMs += STEP_MS) {
+      assert.ok(waitedMs < limitMs, `${what}: not after ${limitMs} ms`);
       await simulator.run(STEP_MS, () => {});
     }
   };

@@ -27,7 +27,7 @@ import { SERVICES_PORT, startServiceProxy } from "./service-proxy.ts";
 
 const USER = "admin";
 /** Most of the recording is compressed to a tenth of its size. */
-const RECORDING_BYTES_MAX = 8 * 1024 * 1024;
+const MAX_RECORDING_BYTES = 8 * 1024 * 1024;
 const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection"]);
 
 /** What a terminal needs of the tab's drills. */
@@ -87,7 +87,7 @@ export class Playground implements AnyCluster {
         serving: (node, server) => this.serving(node, server),
         restApiOf: (node) => {
           const transport = httpTransport(() => this.servers.get(node));
-          return apiServerBridge((request) => transport.request({ ...request, timeout_ms: 0 }));
+          return apiServerBridge((request) => transport.request({ ...request, timeoutMs: 0 }));
         },
         saved: saved?.nodes,
       },
@@ -105,7 +105,7 @@ export class Playground implements AnyCluster {
       return node !== undefined && this.isUsable(node);
     });
     const isLocked = () => this.drill !== undefined && this.drill.phase !== "finished";
-    this.observation = new Observer({ ...deps, files: this.files.of, pace, isLocked }, RECORDING_BYTES_MAX);
+    this.observation = new Observer({ ...deps, files: this.files.of, pace, isLocked }, MAX_RECORDING_BYTES);
     const { live } = this.observation;
     this.faults = {
       leases: new FaultLeases({

@@ -24,7 +24,7 @@ export interface SavedCluster {
   readonly nodes: SavedNodes;
   /** The files of the simulated host. */
   readonly home: SavedDirectory;
-  readonly faults: readonly { readonly fault: Fault; readonly owner: string; readonly left_ms: number }[];
+  readonly faults: readonly { readonly fault: Fault; readonly owner: string; readonly leftMs: number }[];
   readonly recording: SavedFiles;
   readonly lab?: SavedLab;
   /** The entries that the dashboard showed last. */
@@ -41,5 +41,5 @@ export function showSaved(live: LiveTable, { entries }: SavedCluster): void {
 
 /** Injects the saved faults again, for their remaining duration. */
 export async function restoreFaults(leases: FaultLeases, { faults }: SavedCluster, note: (problem: string) => void): Promise<void> {
-  for (const { fault, owner, left_ms } of faults) await leases.inject(fault, owner, left_ms).catch((error: Error) => note(error.message));
+  for (const { fault, owner, leftMs } of faults) await leases.inject(fault, owner, leftMs).catch((error: Error) => note(error.message));
 }

@@ -14,7 +14,7 @@ export function recordStates(simulator: LoggingSimulator, cluster: BrowserCluste
     const stores = [...cluster.members.values()].flatMap(({ running }) => running?.replica.stateMachine.store ?? []);
     const newest = stores.sort((item, other) => other.revision - item.revision)[0];
     const state = newest ? `revision ${newest.revision}, checksum ${hashKv(newest, 0).toString(16)}` : "no member runs";
-    states.push(`${Math.round(simulator.now_ms / 1000)} s: ${state}`);
+    states.push(`${Math.round(simulator.nowMs / 1000)} s: ${state}`);
     simulator.after(EVERY_MS, sample);
   };
   simulator.after(EVERY_MS, sample);

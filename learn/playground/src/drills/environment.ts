@@ -36,8 +36,8 @@ export class BrowserDrillEnvironment implements DrillEnvironment {
     this.playground.drill = drill;
   }
 
-  async actions(since_ms: number): Promise<Action[]> {
+  async actions(sinceMs: number): Promise<Action[]> {
     const { observation, clock } = this.playground;
-    return actionsIn((await observation.recording.history(since_ms, clock.now())).events);
+    return actionsIn((await observation.recording.history(sinceMs, clock.now())).events);
   }
 }

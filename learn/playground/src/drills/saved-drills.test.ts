@@ -11,10 +11,10 @@ test("the four latest drills are kept, and their clocks run while the tab is clo
     write: (name, text) => void texts.set(name, text),
     remove: (name) => void texts.delete(name),
   };
-  let now_ms = 5000;
-  const saved = new SavedDrills(storage, () => now_ms);
+  let nowMs = 5000;
+  const saved = new SavedDrills(storage, () => nowMs);
   for (const link of "abcade") await saved.write(link, { cluster: { at: 100 } } as SavedDrill);
-  now_ms += 60_000;
+  nowMs += 60_000;
   const times = await Promise.all([..."abcde"].map(async (link) => (await saved.read(link))?.cluster.at));
   assert.deepEqual(times, [60_100, undefined, 60_100, 60_100, 60_100]);
 });

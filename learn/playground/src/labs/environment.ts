@@ -40,7 +40,7 @@ export class BrowserLabEnvironment implements LabEnvironment {
     const { playground, files, archive } = classroom;
     this.classroom = classroom;
     this.language = language;
-    this.self = { pid: ++classroom.lastPid, start_ticks: String(playground.simulator.epoch_ms) };
+    this.self = { pid: ++classroom.lastPid, startTicks: String(playground.simulator.epochMs) };
     this.deps = { clock: playground.clock, random: playground.simulator.random, log: silentLogger };
     this.control = createControlClient(controlOf(playground));
     this.archive = archive;
@@ -99,7 +99,7 @@ export class BrowserLabEnvironment implements LabEnvironment {
 
   /** A setup holds the lock. A process that was preparing a lab when the cluster was saved has exited with its tab. */
   isAlive(id: ProcessId | undefined): boolean {
-    return id?.start_ticks === this.self.start_ticks && this.classroom.mutex.pending > 0;
+    return id?.startTicks === this.self.startTicks && this.classroom.mutex.pending > 0;
   }
 
   hasDrill(): boolean {

@@ -12,10 +12,10 @@ const STEP_MS = 100;
 const TIMEOUT_MS = 90_000;
 const isReady = ({ playground }: Opened) => playground.observation.live.get("node/worker1")?.ready || undefined;
 
-const open = (saved?: SavedCluster): Opened => openCluster({ scenario: {}, saved, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
+const open = (saved?: SavedCluster): Opened => openCluster({ scenario: {}, saved, seed: 1, nowMs: Date.UTC(2026, 0, 1), speed: () => 1 });
 
 async function until<T>({ simulator }: Opened, find: () => T | undefined): Promise<T> {
-  for (let waited_ms = 0; waited_ms < TIMEOUT_MS; waited_ms += STEP_MS) {
+  for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += STEP_MS) {
     const found = find();
     if (found !== undefined) return found;
     await simulator.run(STEP_MS, () => {});

@@ -29,9 +29,9 @@ export interface ClusterSize {
 }
 
 /** Lower than a real member's limits, because the files are in memory too. Snapshots and WAL rotation are still rare. */
-const LIMITS = { snapshotCount: 2000, logEntries_max: 1000, segment_bytes_max: 1 << 20 };
+const LIMITS = { snapshotCount: 2000, maxLogEntries: 1000, maxSegmentBytes: 1 << 20 };
 /** Three control plane nodes share one tab's memory, so they retain less history than real ones. */
-const RETENTION = { history_max: 200, compaction_ms: 60_000, eventTtl_seconds: 900 };
+const RETENTION = { maxHistory: 200, compactionMs: 60_000, eventTtlSeconds: 900 };
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 const WORKER = "node-role.kubernetes.io/worker";
 
@@ -266,8 +266,8 @@ export class BrowserCluster {
         : { nodeLabels: { [CONTROL_PLANE]: "" }, registerTaints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }] };
     const config = {
       ...registration,
-      nodeStatusFrequency_ms: flagValue(this.failover, "kubelet", "node-status-update-frequency"),
-      leaseDuration_s: flagValue(this.failover, "kubelet", "node-lease-duration-seconds"),
+      nodeStatusFrequencyMs: flagValue(this.failover, "kubelet", "node-status-update-frequency"),
+      leaseDurationSeconds: flagValue(this.failover, "kubelet", "node-lease-duration-seconds"),
     };
     const listens = (port: KubeletServer) => void this.kubelets.set(address, port);
     const programs = { containers, network: this.pods, listens };

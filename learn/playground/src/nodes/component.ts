@@ -49,14 +49,14 @@ const RESTART_DELAY_MS = 2000;
 export function etcdComponent(node: string, member: SimMember, simulator: Simulator): NodeComponent {
   let isOn = true;
   let starts = 0;
-  let restartAt_ms = 0;
+  let restartAtMs = 0;
   const start = () => {
     if (!isOn || member.kind !== "down") return;
     starts++;
     member.start();
   };
   const poll = () => {
-    if (simulator.now_ms >= restartAt_ms) start();
+    if (simulator.nowMs >= restartAtMs) start();
     simulator.after(POLL_INTERVAL_MS, poll);
   };
   simulator.after(0, poll);
@@ -71,7 +71,7 @@ export function etcdComponent(node: string, member: SimMember, simulator: Simula
       return starts;
     },
     kill() {
-      restartAt_ms = simulator.now_ms + RESTART_DELAY_MS;
+      restartAtMs = simulator.nowMs + RESTART_DELAY_MS;
       member.stop("killed", false);
     },
     pause: () => member.pause(),

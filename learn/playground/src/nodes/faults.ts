@@ -11,8 +11,8 @@ export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }:
   if (kind?.$case === "process") return processFault(cluster, live, kind.value);
   if (kind?.$case === "network") return cut(cluster, kind.value);
   if (kind?.$case === "etcd") {
-    const delay_ms = kind.value.faults?.disk?.syncDelayMs ?? 0;
-    if (delay_ms > 0) return slowDisk(cluster, kind.value.node, delay_ms);
+    const delayMs = kind.value.faults?.disk?.syncDelayMs ?? 0;
+    if (delayMs > 0) return slowDisk(cluster, kind.value.node, delayMs);
   }
   throw needsRealCluster("This fault");
 }
@@ -83,12 +83,12 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
 }
 
 /** A healthy disk takes about a millisecond per fsync, so the delay serves as the slowdown factor. */
-function slowDisk(cluster: BrowserCluster, node: string, delay_ms: number): InjectedFault {
+function slowDisk(cluster: BrowserCluster, node: string, delayMs: number): InjectedFault {
   const disk = cluster.members.get(node)?.disk;
   if (!disk) throw new UsageError(`${node} has no etcd member`);
   return {
     async apply() {
-      disk.slowness = delay_ms;
+      disk.slowness = delayMs;
     },
     effect: async () => ({ hits: 1, text: `slowed down the disk of ${node}` }),
     async heal() {

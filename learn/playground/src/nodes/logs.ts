@@ -1,7 +1,7 @@
 import { Simulator } from "@flotilla/etcd/virtual";
 import type { LogLine } from "@flotilla/recording";
 
-const LINES_MAX = 500;
+const MAX_LINES = 500;
 
 /** A simulator that keeps the last lines that each component has logged. */
 export class LoggingSimulator extends Simulator {
@@ -11,8 +11,8 @@ export class LoggingSimulator extends Simulator {
   override note(who: string, text: string): void {
     const lines = this.lines.get(who) ?? [];
     this.lines.set(who, lines);
-    lines.push({ at: Math.floor(this.epoch_ms + this.now_ms), text });
-    if (lines.length > 2 * LINES_MAX) lines.splice(0, LINES_MAX);
+    lines.push({ at: Math.floor(this.epochMs + this.nowMs), text });
+    if (lines.length > 2 * MAX_LINES) lines.splice(0, MAX_LINES);
     for (const listener of this.listeners.get(who) ?? []) listener(text);
   }
 
@@ -25,6 +25,6 @@ export class LoggingSimulator extends Simulator {
 
   /** Returns the last lines logged up to a given time. */
   linesOf(who: string, until = Number.POSITIVE_INFINITY): LogLine[] {
-    return (this.lines.get(who) ?? []).filter(({ at }) => at <= until).slice(-LINES_MAX);
+    return (this.lines.get(who) ?? []).filter(({ at }) => at <= until).slice(-MAX_LINES);
   }
 }

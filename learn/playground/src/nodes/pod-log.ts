@@ -2,7 +2,7 @@ import { parseLogLine } from "@flotilla/kubelet/core";
 import type { LogLine } from "@flotilla/recording";
 import type { BrowserCluster } from "./cluster.ts";
 
-const LINES_MAX = 500;
+const MAX_LINES = 500;
 
 /** Returns the last log lines of a pod's newest container, or undefined if it hasn't started yet. @param container "" means any */
 export function podLines({ nodes }: BrowserCluster, namespace: string, name: string, container: string): LogLine[] | undefined {
@@ -11,7 +11,7 @@ export function podLines({ nodes }: BrowserCluster, namespace: string, name: str
     const newest = all.findLast((one) => container === "" || one.name === container);
     const log = newest && containers.find(newest.id)?.log;
     if (!log) continue;
-    const lines = log.text.split("\n").slice(-LINES_MAX - 1, -1);
+    const lines = log.text.split("\n").slice(-MAX_LINES - 1, -1);
     return lines.flatMap((line) => {
       const parsed = parseLogLine(Buffer.from(line));
       return parsed ? [{ at: Date.parse(parsed.time), text: parsed.text.toString().trimEnd() }] : [];

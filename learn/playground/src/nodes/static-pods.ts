@@ -46,20 +46,20 @@ export function controlPlanePods({ simulator, components, images, address, etcdU
     "kube-controller-manager": { port: 10_257, requests: { cpu: "200m" }, path: "/healthz" },
     "kube-scheduler": { port: 10_259, requests: { cpu: "100m" }, path: "/healthz" },
   };
-  const now_ms = () => simulator.epoch_ms + simulator.now_ms;
-  let lastExit_ms = Number.NEGATIVE_INFINITY;
+  const nowMs = () => simulator.epochMs + simulator.nowMs;
+  let lastExitMs = Number.NEGATIVE_INFINITY;
   const manifests = new Map<string, string>();
   for (const component of components) {
     const name = component.component;
     const pod = pods[name];
     if (!pod) continue;
     const { port, requests, path, tools = [] } = pod;
-    const program = standIn(simulator, component, pod, () => (lastExit_ms = now_ms()));
+    const program = standIn(simulator, component, pod, () => (lastExitMs = nowMs()));
     const image = `flotilla/${name}:${TAG}`;
     images.preload(image, {
       names: [`flotilla/${name}`],
       tags: new RegExp(`^${TAG}$`),
-      size_mb: 1,
+      sizeMb: 1,
       command: [name],
       programs: [program, ...tools],
       isBare: true,
@@ -70,10 +70,10 @@ export function controlPlanePods({ simulator, components, images, address, etcdU
   }
   return {
     async manifests() {
-      await simulator.sleep(Math.max(0, MANIFESTS_AT_MS - simulator.now_ms));
+      await simulator.sleep(Math.max(0, MANIFESTS_AT_MS - simulator.nowMs));
       return manifests;
     },
-    suspendsBackoff: (at_ms) => at_ms < lastExit_ms + NO_BACKOFF_MS,
+    suspendsBackoff: (atMs) => atMs < lastExitMs + NO_BACKOFF_MS,
   };
 }
 
@@ -85,7 +85,7 @@ function standIn(
 ): ContainerProgram {
   const logName = logNameOf(component);
   /** Earlier lines are in the logs of earlier containers. */
-  let loggedUntil_ms = 0;
+  let loggedUntilMs = 0;
   const isRunning = () => component.state !== "exited";
   // A paused process accepts connections, but doesn't respond.
   const healthz: Server = { http: () => (component.state === "running" ? { status: 200, body: "ok" } : new Promise(() => {})) };
@@ -95,10 +95,10 @@ function standIn(
       api.listen(process, port, server ?? healthz);
       while (!isRunning()) await process.sleep(POLL_INTERVAL_MS);
       const log = (text: string) => process.errors.write(`${text}\n`);
-      for (const { at, text } of simulator.linesOf(logName)) if (at > loggedUntil_ms) log(text);
+      for (const { at, text } of simulator.linesOf(logName)) if (at > loggedUntilMs) log(text);
       process.onExit(simulator.follow(logName, log));
       process.onExit(() => {
-        loggedUntil_ms = process.system.clock.now();
+        loggedUntilMs = process.system.clock.now();
         onExit();
       });
       process.traps.set("TERM", () => component.kill());

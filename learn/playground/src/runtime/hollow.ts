@@ -19,11 +19,11 @@ export const hollowContainers = (simulator: Simulator, failing = 0.15): Containe
       simulator.after(simulator.between(...WORK_MS), () => exited({ exitCode, reason: exitCode === 0 ? "Completed" : "Error" }));
     }
     return {
-      terminate: (grace_ms) => void simulator.after(simulator.between(0, grace_ms), () => exited({ exitCode: 143, reason: "Error" })),
+      terminate: (graceMs) => void simulator.after(simulator.between(0, graceMs), () => exited({ exitCode: 143, reason: "Error" })),
       kill() {},
       limitMemory() {},
       exec: () => Promise.reject(new RpcError(Code.UNIMPLEMENTED, "hollow containers run no processes")),
-      usage: () => ({ cores: 0, memory_bytes: 0 }),
+      usage: () => ({ cores: 0, memoryBytes: 0 }),
     };
   },
 });

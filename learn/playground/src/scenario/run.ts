@@ -27,8 +27,8 @@ export async function runScenario({ clock, live, handlers }: RunDeps, { objects 
     const outcome = (await send("POST apply", { text: objects.map((one) => stringify(one)).join("---\n") })) as Outcome<unknown>;
     if ("problem" in outcome) throw new Error(outcome.problem.message);
   }
-  for (const { after_ms, path, request } of steps.map(readStep)) {
-    await sleep(clock, after_ms);
+  for (const { afterMs, path, request } of steps.map(readStep)) {
+    await sleep(clock, afterMs);
     await send(`POST ${path}`, request);
   }
 }

@@ -41,14 +41,14 @@ test("a scenario can be written in YAML, and errors in it are reported", async (
 });
 
 test("steps map to the dashboard's requests", () => {
-  assert.deepEqual(readStep("kill etcd-leader"), { after_ms: 0, path: "act", request: { action: "kill", target: "etcd-leader" } });
+  assert.deepEqual(readStep("kill etcd-leader"), { afterMs: 0, path: "act", request: { action: "kill", target: "etcd-leader" } });
   assert.deepEqual(readStep("after 10s cut cp1 cp2 for 60s"), {
-    after_ms: 10_000,
+    afterMs: 10_000,
     path: "faults",
     request: { action: "cut", targets: ["cp1", "cp2"], durationMs: 60_000 },
   });
   assert.deepEqual(readStep("pause worker1 for 5 s"), {
-    after_ms: 0,
+    afterMs: 0,
     path: "faults",
     request: { action: "pause", targets: ["worker1"], durationMs: 5000 },
   });

@@ -38,10 +38,10 @@ export const createHmac = (name: Name, key: string | Uint8Array): Hash =>
 export const timingSafeEqual = (one: Uint8Array, other: Uint8Array): boolean => Buffer.compare(one, other) === 0;
 
 /** The browser fills at most this many bytes at once. */
-const RANDOM_BYTES_MAX = 65_536;
+const MAX_RANDOM_BYTES = 65_536;
 
 export function randomFillSync<T extends Uint8Array>(bytes: T): T {
-  for (let at = 0; at < bytes.length; at += RANDOM_BYTES_MAX) crypto.getRandomValues(bytes.subarray(at, at + RANDOM_BYTES_MAX));
+  for (let at = 0; at < bytes.length; at += MAX_RANDOM_BYTES) crypto.getRandomValues(bytes.subarray(at, at + MAX_RANDOM_BYTES));
   return bytes;
 }
 

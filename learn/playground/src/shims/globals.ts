@@ -9,9 +9,9 @@ const POOL_BYTES = 8192;
 /** The alignment of 64-bit numbers. */
 const ALIGNED_BYTES = 8;
 let pool = new ArrayBuffer(0);
-let used_bytes = 0;
+let usedBytes = 0;
 /** More arguments than these may not fit onto the stack. */
-const CHARS_MAX = 8192;
+const MAX_CHARS = 8192;
 
 /**
  * Node's Buffer. As in Node, it is a real subclass of Uint8Array, which makes allocation several times faster than the library's. The
@@ -27,12 +27,12 @@ class Bytes extends Uint8Array {
 
   static allocUnsafe(length: number): Bytes {
     if (length > POOL_BYTES / 2) return new Bytes(length);
-    if (used_bytes + length > pool.byteLength) {
+    if (usedBytes + length > pool.byteLength) {
       pool = new ArrayBuffer(POOL_BYTES);
-      used_bytes = 0;
+      usedBytes = 0;
     }
-    const bytes = new Bytes(pool, used_bytes, length);
-    used_bytes += Math.ceil(length / ALIGNED_BYTES) * ALIGNED_BYTES;
+    const bytes = new Bytes(pool, usedBytes, length);
+    usedBytes += Math.ceil(length / ALIGNED_BYTES) * ALIGNED_BYTES;
     return bytes;
   }
 
@@ -64,8 +64,8 @@ class Bytes extends Uint8Array {
 
   latin1Slice(from = 0, to = this.length): string {
     let text = "";
-    for (let at = from; at < to; at += CHARS_MAX)
-      text += String.fromCharCode.apply(null, this.subarray(at, Math.min(to, at + CHARS_MAX)) as unknown as number[]); // it only needs a length and numbers
+    for (let at = from; at < to; at += MAX_CHARS)
+      text += String.fromCharCode.apply(null, this.subarray(at, Math.min(to, at + MAX_CHARS)) as unknown as number[]); // it only needs a length and numbers
     return text;
   }
 

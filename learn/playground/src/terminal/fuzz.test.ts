@@ -86,14 +86,14 @@ test(`no command shows a JavaScript error or loses the prompt (seed ${SEED})`, a
   const { simulator } = playground;
   const jq = await localJq();
   /** Each line gets a new terminal, so that options such as `set -e` don't affect the next one. */
-  const run = async (line: string, limit_ms: number) => {
+  const run = async (line: string, limitMs: number) => {
     const typist = new Typist(playground, jq);
-    const waitForPrompt = async (max_ms: number) => {
-      for (let waited_ms = 0; !typist.isAtPrompt && waited_ms < max_ms; waited_ms += STEP_MS) await simulator.run(STEP_MS, () => {});
+    const waitForPrompt = async (maxMs: number) => {
+      for (let waitedMs = 0; !typist.isAtPrompt && waitedMs < maxMs; waitedMs += STEP_MS) await simulator.run(STEP_MS, () => {});
     };
     typist.clear();
     typist.type(`${line}\n`);
-    await waitForPrompt(limit_ms);
+    await waitForPrompt(limitMs);
     if (!typist.isAtPrompt) typist.type("\x03");
     await waitForPrompt(15_000);
     const result = { output: typist.output, hasPrompt: typist.isAtPrompt };

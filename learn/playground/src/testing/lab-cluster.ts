@@ -35,7 +35,7 @@ export class LabCluster {
   /** Runs a lab's solution. Resolves to an error message, or to undefined on success. */
   async play(dir: string): Promise<string | undefined> {
     const { env } = this;
-    const options = { archive: env.archive, limit_ms: STEP_TIMEOUT_MS, signal: new AbortController().signal };
+    const options = { archive: env.archive, limitMs: STEP_TIMEOUT_MS, signal: new AbortController().signal };
     const solved = runSolution(env, env.load(dir), options)
       .catch((error: Error) => error.stack)
       .then((problem) => ({ problem }));

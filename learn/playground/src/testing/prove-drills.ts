@@ -15,16 +15,16 @@ const { values, positionals: names } = parseArgs({
 });
 const only = (["solution", "shortcuts"] as const).find((part) => part === values.only);
 if (only !== values.only) throw new Error("--only must be solution or shortcuts");
-const symptomTimeout_ms = Number(values.timeout) * 1000;
+const symptomTimeoutMs = Number(values.timeout) * 1000;
 const combinations = values.combinations === undefined ? undefined : Number(values.combinations);
 
 const catalog = drillCatalog();
 let cluster = await DrillCluster.start(catalog);
 const { size } = await cluster.until(describeCluster(cluster.env));
-const { trials, skipped } = planTrials(catalog, size, { names, seed: Number(values.seed), only, combinations, symptomTimeout_ms });
+const { trials, skipped } = planTrials(catalog, size, { names, seed: Number(values.seed), only, combinations, symptomTimeoutMs });
 let failed = 0;
 for (const trial of trials) {
-  const result = await cluster.until(runTrial(cluster.env, trial, symptomTimeout_ms));
+  const result = await cluster.until(runTrial(cluster.env, trial, symptomTimeoutMs));
   console.log(trialText(result));
   if (result.problem === undefined) continue;
   failed++;

@@ -26,11 +26,11 @@ export class StartedPlayground {
   }
 
   /** Advances time until the promise settles. Resolves to undefined on timeout. */
-  async until<T>(promise: Promise<T>, limit_ms: number): Promise<T | undefined> {
+  async until<T>(promise: Promise<T>, limitMs: number): Promise<T | undefined> {
     let isSettled = false;
     const settled = () => (isSettled = true);
     promise.then(settled, settled);
-    for (let passed_ms = 0; !isSettled && passed_ms < limit_ms; passed_ms += STEP_MS) await this.simulator.run(STEP_MS, () => {});
+    for (let passedMs = 0; !isSettled && passedMs < limitMs; passedMs += STEP_MS) await this.simulator.run(STEP_MS, () => {});
     return isSettled ? promise : undefined;
   }
 }

@@ -260,7 +260,7 @@ export interface TutorialUser {
   pause(): Promise<void>;
 }
 
-const ATTEMPTS_MAX = 60;
+const MAX_ATTEMPTS = 60;
 
 /** @throws Error if a step doesn't show what it should */
 export async function followTutorial(steps: readonly Step[], user: TutorialUser): Promise<void> {
@@ -283,7 +283,7 @@ export async function followTutorial(steps: readonly Step[], user: TutorialUser)
         }
         await user.waitUntil(describe, hasExited);
         if (shows.test(command.output) && (command.code !== 0) === fails) break;
-        assert.ok(mode === "repeat" && attempt < ATTEMPTS_MAX, describe());
+        assert.ok(mode === "repeat" && attempt < MAX_ATTEMPTS, describe());
         await user.pause();
       }
     }

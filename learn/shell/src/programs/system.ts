@@ -7,20 +7,20 @@ const UNITS: Record<string, number> = { "": 1000, s: 1000, m: 60_000, h: 3_600_0
 function durationOf(text: string): number {
   const [, number, unit = ""] = /^(\d*\.?\d+)([smhd]?)$/.exec(text) ?? [];
   if (text === "infinity" || text === "inf") return Number.POSITIVE_INFINITY;
-  const unit_ms = UNITS[unit];
-  if (number === undefined || unit_ms === undefined) throw new UsageError(`invalid number '${text}'`);
-  return Number(number) * unit_ms;
+  const unitMs = UNITS[unit];
+  if (number === undefined || unitMs === undefined) throw new UsageError(`invalid number '${text}'`);
+  return Number(number) * unitMs;
 }
 
 /** The maximum timer delay. */
-const TIMER_MAX_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 const sleep: Program = {
   names: ["sleep"],
   async run(process) {
     if (process.args.length === 0) throw new UsageError("missing operand");
-    for (let left_ms = process.args.reduce((sum, text) => sum + durationOf(text), 0); left_ms > 0; left_ms -= TIMER_MAX_MS)
-      await process.sleep(Math.min(left_ms, TIMER_MAX_MS));
+    for (let leftMs = process.args.reduce((sum, text) => sum + durationOf(text), 0); leftMs > 0; leftMs -= MAX_TIMER_MS)
+      await process.sleep(Math.min(leftMs, MAX_TIMER_MS));
     return 0;
   },
 };
@@ -29,9 +29,9 @@ const timeout: Program = {
   names: ["timeout"],
   async run(process) {
     const args = process.args[0] === "-t" ? process.args.slice(1) : process.args;
-    const limit_ms = Math.min(durationOf(args[0] ?? ""), TIMER_MAX_MS);
+    const limitMs = Math.min(durationOf(args[0] ?? ""), MAX_TIMER_MS);
     const child = process.child(args.slice(1));
-    const timer = process.system.clock.setTimeout(() => child.kill(124), limit_ms);
+    const timer = process.system.clock.setTimeout(() => child.kill(124), limitMs);
     return process.runChild(child).finally(() => timer.cancel());
   },
 };

@@ -53,7 +53,7 @@ const echo: Program = {
   },
 };
 
-const WIDTH_MAX = 100_000;
+const MAX_WIDTH = 100_000;
 
 const printf: Program = {
   names: ["printf"],
@@ -65,7 +65,7 @@ const printf: Program = {
       unused = rest.length;
       const text = unescaped(format).replace(/%%|%(-?)(0?)(\d*)(?:\.(\d+))?([sdixcbq])/g, (all, left, zero, width, digits, kind) => {
         if (all === "%%") return "%";
-        if (Number(width) > WIDTH_MAX) throw new UsageError(`invalid format '${all}'`);
+        if (Number(width) > MAX_WIDTH) throw new UsageError(`invalid format '${all}'`);
         const value = rest.shift() ?? (kind === "d" || kind === "i" ? "0" : "");
         const shown = kind === "b" ? unescaped(value) : kind === "x" ? Number(value).toString(16) : value.slice(0, digits ?? undefined);
         return left ? shown.padEnd(Number(width)) : shown.padStart(Number(width), zero || " ");
@@ -295,7 +295,7 @@ const tee: Program = {
 };
 
 /** The numbers are printed without a pause, during which the playground would freeze. */
-const SEQUENCE_MAX = 100_000;
+const MAX_SEQUENCE = 100_000;
 
 const seq: Program = {
   names: ["seq"],
@@ -304,8 +304,8 @@ const seq: Program = {
     const [first, step, last] = numbers.length === 3 ? numbers : numbers.length === 2 ? [numbers[0], 1, numbers[1]] : [1, 1, numbers[0]];
     if (first === undefined || last === undefined) return 0;
     if (step === 0 || !numbers.every(Number.isFinite)) throw new UsageError(`invalid number in '${args.join(" ")}'`);
-    if ((last - first) / step > SEQUENCE_MAX) throw new UsageError(`can't print more than ${SEQUENCE_MAX} numbers`);
-    for (let at = first, left = SEQUENCE_MAX; left-- >= 0 && (step > 0 ? at <= last : at >= last); at += step) output.write(`${at}\n`);
+    if ((last - first) / step > MAX_SEQUENCE) throw new UsageError(`can't print more than ${MAX_SEQUENCE} numbers`);
+    for (let at = first, left = MAX_SEQUENCE; left-- >= 0 && (step > 0 ? at <= last : at >= last); at += step) output.write(`${at}\n`);
     return 0;
   },
 };

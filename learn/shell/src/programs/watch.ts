@@ -4,7 +4,7 @@ import { optionsOf, UsageError } from "./options.ts";
 
 export const CLEAR_SCREEN = "\x1b[2J\x1b[H";
 /** The range that procps allows. */
-const INTERVAL_S = { min: 0.1, max: 31 * 86_400 };
+const INTERVAL_SECONDS = { min: 0.1, max: 31 * 86_400 };
 
 /** Shows the characters that differ from the previous output in reverse video. */
 function highlighted(text: string, previous: string): string {
@@ -23,9 +23,9 @@ export const watch: Program = {
     const commandAt = args.findIndex((arg, at) => !arg.startsWith("-") && !/^-[dt]*n$/.test(args[at - 1] ?? ""));
     if (commandAt < 0) throw new UsageError("usage: watch [-dt] [-n SECONDS] COMMAND");
     const { given } = optionsOf({ args: args.slice(0, commandAt) }, "dtn:");
-    const requested_s = Number(given.get("n") ?? 2);
-    if (Number.isNaN(requested_s)) throw new UsageError(`invalid number '${given.get("n")}'`);
-    const interval_s = Math.min(Math.max(requested_s, INTERVAL_S.min), INTERVAL_S.max);
+    const requestedSeconds = Number(given.get("n") ?? 2);
+    if (Number.isNaN(requestedSeconds)) throw new UsageError(`invalid number '${given.get("n")}'`);
+    const intervalSeconds = Math.min(Math.max(requestedSeconds, INTERVAL_SECONDS.min), INTERVAL_SECONDS.max);
     const command = args.slice(commandAt).join(" ");
     let previous: string | undefined;
     for (;;) {
@@ -33,10 +33,10 @@ export const watch: Program = {
       const output = { write: (more: string) => void (text += more) };
       await process.unlessKilled(process.runChild(process.child(["sh", "-c", command], { input: Input.of(""), output, errors: output })));
       const time = new Date(system.clock.now()).toISOString().slice(0, 19).replace("T", " ");
-      const title = given.has("t") ? "" : `Every ${interval_s.toFixed(1)}s: ${command}    ${system.hostname}: ${time}\n\n`;
+      const title = given.has("t") ? "" : `Every ${intervalSeconds.toFixed(1)}s: ${command}    ${system.hostname}: ${time}\n\n`;
       process.output.write(CLEAR_SCREEN + title + (given.has("d") && previous !== undefined ? highlighted(text, previous) : text));
       previous = text;
-      await process.sleep(interval_s * 1000);
+      await process.sleep(intervalSeconds * 1000);
     }
   },
 };

@@ -14,8 +14,8 @@ import { Traps } from "./traps.ts";
 const ITERATION_MS = 1;
 
 /** Limits the nesting of functions, `eval` and `.`, and the number of processes, so that endless recursion can't freeze the playground. */
-const DEPTH_MAX = 200;
-const PROCESSES_MAX = 500;
+const MAX_DEPTH = 200;
+const MAX_PROCESSES = 500;
 
 interface Options {
   readonly name: string;
@@ -222,8 +222,8 @@ export class Shell implements Session, Values {
   }
 
   private async runCommand(command: Command, streams: Streams, isTested: boolean): Promise<number> {
-    if (this.depth >= DEPTH_MAX) throw new ScriptError("maximum recursion depth reached");
-    if (this.process.system.processes.size > PROCESSES_MAX) throw new ScriptError("can't fork: Resource temporarily unavailable");
+    if (this.depth >= MAX_DEPTH) throw new ScriptError("maximum recursion depth reached");
+    if (this.process.system.processes.size > MAX_PROCESSES) throw new ScriptError("can't fork: Resource temporarily unavailable");
     this.depth++;
     try {
       const stageStreams = command.redirects.length === 0 ? streams : await redirected(command.redirects, streams, this);

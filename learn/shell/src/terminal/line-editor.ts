@@ -1,4 +1,4 @@
-const HISTORY_MAX = 200;
+const MAX_HISTORY = 200;
 
 /** A readline-style line editor with cursor movement, Backspace and history. */
 export class LineEditor {
@@ -36,7 +36,7 @@ export class LineEditor {
       this.replace(line);
       this.show("\r\n");
       if (line.trim() !== "" && this.history.at(-1) !== line) this.history.push(line);
-      if (this.history.length > HISTORY_MAX) this.history.shift();
+      if (this.history.length > MAX_HISTORY) this.history.shift();
       return line;
     }
     if (key === "\x7f" || key === "\b") this.replace(line.slice(0, Math.max(0, at - 1)) + line.slice(at), Math.max(0, at - 1));

@@ -25,7 +25,7 @@ const config = (replicas: number | undefined, images: Record<string, string>, la
 });
 
 function apply(live: KubeObject | undefined, body: unknown, manager: string, force = false): any {
-  return applyServerSide(deployments, live, { body: new TextEncoder().encode(JSON.stringify(body)), manager, force, now_ms: NOW }).object;
+  return applyServerSide(deployments, live, { body: new TextEncoder().encode(JSON.stringify(body)), manager, force, nowMs: NOW }).object;
 }
 
 test("apply creates an object, and removes fields that are left out later and have no other owner", () => {
@@ -66,7 +66,7 @@ test("an update owns the fields that it changes, so that applying other values i
   const first = apply(undefined, config(2, { a: "1" }), "me");
   const scaled = structuredClone(first);
   scaled.spec.replicas = 9;
-  trackManagedFields(deployments, scaled, first, { manager: "kubectl-scale", now_ms: NOW });
+  trackManagedFields(deployments, scaled, first, { manager: "kubectl-scale", nowMs: NOW });
   const update = scaled.metadata.managedFields.find((entry: any) => entry.operation === "Update");
   assert.deepEqual(update.fieldsV1, { "f:spec": { "f:replicas": {} } });
   assert.throws(() => apply(scaled, config(2, { a: "1" }), "me"), /conflict with "kubectl-scale" using apps\/v1: \.spec\.replicas/);
@@ -75,7 +75,7 @@ test("an update owns the fields that it changes, so that applying other values i
 test("an update that changes nothing changes no owner", () => {
   const first = apply(undefined, config(2, { a: "1" }), "me");
   const same = structuredClone(first);
-  trackManagedFields(deployments, same, first, { manager: "x", now_ms: NOW + 1000 });
+  trackManagedFields(deployments, same, first, { manager: "x", nowMs: NOW + 1000 });
   assert.deepEqual(same, first);
 });
 
@@ -91,7 +91,7 @@ test("an empty object in the configuration is no conflict with its defaults", ()
   const first = apply(undefined, config(2, { a: "1" }), "one");
   const live = structuredClone(first);
   live.spec.strategy = { type: "RollingUpdate", rollingUpdate: { maxSurge: "25%" } };
-  trackManagedFields(deployments, live, first, { manager: "kubectl", now_ms: NOW });
+  trackManagedFields(deployments, live, first, { manager: "kubectl", nowMs: NOW });
   const body = config(2, { a: "1" });
   const again = apply(live, { ...body, spec: { ...body.spec, strategy: {} } }, "one");
   assert.deepEqual(again.spec.strategy, live.spec.strategy);
@@ -146,7 +146,7 @@ for (const [name, subresource, before, after, fields] of written) {
     const old = before && { ...before, metadata: { ...(before as KubeObject).metadata, managedFields: [other] } };
     trackManagedFields(deployments, object, old as KubeObject | undefined, {
       manager: "me",
-      now_ms: NOW,
+      nowMs: NOW,
       ...(subresource ? { subresource } : {}),
     });
     assert.deepEqual(object.metadata.managedFields?.find(({ manager }) => manager === "me")?.fieldsV1, fields);
@@ -158,7 +158,7 @@ test("managers are sorted by operation, time and name", () => {
   const second = apply(first, config(2, { a: "1" }), "y");
   const scaled = structuredClone(second);
   scaled.metadata.annotations = { x: "y" };
-  trackManagedFields(deployments, scaled, second, { manager: "a", now_ms: NOW });
+  trackManagedFields(deployments, scaled, second, { manager: "a", nowMs: NOW });
   assert.deepEqual(
     scaled.metadata.managedFields.map(({ manager, operation }: any) => `${operation} ${manager}`),
     ["Apply y", "Apply z", "Update a"],
@@ -187,7 +187,7 @@ for (const [name, managedFields, expected] of RESETS) {
       ...structuredClone(old),
       metadata: { name: "web", labels: { a: "b", c: "d" }, ...(managedFields === undefined ? {} : { managedFields }) },
     };
-    trackManagedFields(deployments, object, old, { manager: "me", now_ms: NOW });
+    trackManagedFields(deployments, object, old, { manager: "me", nowMs: NOW });
     assert.deepEqual(object.metadata.managedFields?.map(({ manager }: any) => manager).sort(), expected);
   });
 }
@@ -234,7 +234,7 @@ test("a duplicate key in a configuration is an error, a warning or ignored, and 
     "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  paused: false\n  paused: true\n",
   );
   const applied = (fieldValidation: FieldValidation) =>
-    applyServerSide(deployments, undefined, { body, manager: "me", force: false, now_ms: NOW, fieldValidation });
+    applyServerSide(deployments, undefined, { body, manager: "me", force: false, nowMs: NOW, fieldValidation });
   const problem = 'line 6: key "paused" already set in map';
   assert.throws(() => applied("Strict"), {
     message: `error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${problem}`,
@@ -249,11 +249,11 @@ test("field sets are serialized in sorted order, since Go clients compare them a
   const written = structuredClone(first);
   written.metadata.labels = { y: "1", x: "1" };
   written.spec.paused = true;
-  trackManagedFields(deployments, written, first, { manager: "you", now_ms: NOW });
+  trackManagedFields(deployments, written, first, { manager: "you", nowMs: NOW });
   written.spec.minReadySeconds = 5;
   const again = structuredClone(written);
   again.metadata.annotations = { b: "1", a: "1" };
-  trackManagedFields(deployments, again, written, { manager: "you", now_ms: NOW });
+  trackManagedFields(deployments, again, written, { manager: "you", nowMs: NOW });
   const sorted = (value: any): any =>
     Object.fromEntries(
       Object.keys(value)
@@ -267,7 +267,7 @@ test("apply fails on an object without managed fields that has a list item witho
   const accounts = builtinDefinitions().find("", "v1", "serviceaccounts")!;
   const live = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a", namespace: "ns" }, secrets: [{}] } as KubeObject;
   const body = new TextEncoder().encode('{"apiVersion":"v1","kind":"ServiceAccount","metadata":{"name":"a"}}');
-  assert.throws(() => applyServerSide(accounts, live, { body, manager: "me", force: false, now_ms: NOW }), {
+  assert.throws(() => applyServerSide(accounts, live, { body, manager: "me", force: false, nowMs: NOW }), {
     message: /^failed to create manager for existing fields: .* \(ns\/a; \/v1, Kind=ServiceAccount\) to smd typed: \.secrets: element 0: /,
   });
 });
@@ -284,7 +284,7 @@ test("an empty list in an atomic value is a change, since it isn't stored", () =
   assert.throws(() => apply(first, withTerms({ ...term, namespaces: [] }), "two"), { message: /^Apply failed with 1 conflict/ });
   const body = new TextEncoder().encode(JSON.stringify(withTerms({ ...term, namespaces: [] })));
   const { object } = decodeBody(deployments, body, {}) as any;
-  trackManagedFields(deployments, object, first, { manager: "two", now_ms: NOW });
+  trackManagedFields(deployments, object, first, { manager: "two", nowMs: NOW });
   const { fieldsV1 } = object.metadata.managedFields.find(({ manager }: { manager: string }) => manager === "two");
   assert.ok(fieldsV1["f:spec"]["f:template"]["f:spec"]["f:affinity"]);
 });

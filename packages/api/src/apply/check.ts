@@ -1,6 +1,6 @@
 /** Checks an applied configuration against the schema, with the messages of upstream's structured-merge-diff. */
 import { hasLength } from "@flotilla/base";
-import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "../limits.ts";
+import { MAX_MESSAGES, MAX_MESSAGES_CHARS } from "../limits.ts";
 import { concat, goFormat, goType } from "../patch/go-format.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
@@ -73,7 +73,7 @@ class Check {
   }
 
   private get isFull(): boolean {
-    return this.problems.length >= MESSAGES_MAX || this.chars >= MESSAGES_CHARS_MAX;
+    return this.problems.length >= MAX_MESSAGES || this.chars >= MAX_MESSAGES_CHARS;
   }
 
   private add(path: string, problem: string): void {

@@ -1,5 +1,5 @@
 /** Builds the error for conflicts between field managers. */
-import { MESSAGES_CHARS_MAX, MESSAGES_MAX } from "../limits.ts";
+import { MAX_MESSAGES, MAX_MESSAGES_CHARS } from "../limits.ts";
 import { type ApiError, apiError, type StatusCause } from "../status.ts";
 import { eachPath, type FieldSet, pathText } from "./field-set.ts";
 import type { ManagerEntry } from "./managers.ts";
@@ -18,7 +18,7 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
       const paths: string[] = [];
       const managerName = describe(entry);
       eachPath(fields, (path) => {
-        if (++count > MESSAGES_MAX || chars >= MESSAGES_CHARS_MAX) return;
+        if (++count > MAX_MESSAGES || chars >= MAX_MESSAGES_CHARS) return;
         const text = pathText(path);
         chars += managerName.length + text.length;
         paths.push(text);

@@ -138,9 +138,9 @@ export function finishApply(draft: Draft, merged: unknown, otherVersions?: Chang
   orderRaw(def, result, deeplySorted);
   const { object } = decodeTree(def, result, undefined, { converted: true, reject });
   object.metadata ??= {};
-  const entries = withManager(inEachVersion(def, disown, others, changes, otherVersions), id, fields, request.now_ms);
+  const entries = withManager(inEachVersion(def, disown, others, changes, otherVersions), id, fields, request.nowMs);
   // The time is that of the last change. An apply that never changed anything has none.
-  const time = unchanged ? last?.time : rfc3339(request.now_ms);
+  const time = unchanged ? last?.time : rfc3339(request.nowMs);
   writeManagers(
     object,
     entries.map((entry) => (isSame(entry, id) ? at(entry, time) : entry)),
@@ -171,7 +171,7 @@ export function trackManagedFields(
   if (isEmptySet(fields)) return writeManagers(obj, entries);
   const id = managerId(def, "Update", write.manager, write.subresource);
   const previous = entries.find((entry) => isSame(entry, id))?.fieldsV1 ?? {};
-  writeManagers(obj, capUpdaters(withManager(entries, id, union(fields, previous), write.now_ms)));
+  writeManagers(obj, capUpdaters(withManager(entries, id, union(fields, previous), write.nowMs)));
 }
 
 /**
@@ -237,12 +237,12 @@ function disown(entries: readonly ManagerEntry[], { added, modified, removed }: 
 }
 
 /** Gives an object without managed fields one manager, "before-first-apply", which owns all of its fields. */
-function managersBefore(def: ResourceDefinition, live: KubeObject, { subresource, now_ms }: ApplyRequest): ManagerEntry[] {
+function managersBefore(def: ResourceDefinition, live: KubeObject, { subresource, nowMs }: ApplyRequest): ManagerEntry[] {
   const known = managersOf(live);
   if (known.length > 0) return known;
   const { added, modified } = compare(kindShape(def), emptyObject(def), withoutManagers(live));
   const fields = within(def, subresource, difference(union(added, modified), UNOWNED));
-  return withManager([], managerId(def, "Update", "before-first-apply", subresource), fields, now_ms);
+  return withManager([], managerId(def, "Update", "before-first-apply", subresource), fields, nowMs);
 }
 
 /**

@@ -22,14 +22,14 @@ export type ManagerId = Pick<ManagerEntry, "manager" | "operation" | "apiVersion
  */
 export function managersOf(obj: KubeObject | undefined): ManagerEntry[] {
   const entries = (obj?.metadata.managedFields ?? []) as ManagerEntry[];
-  if (entries.length <= PAIRWISE_MAX)
+  if (entries.length <= MAX_PAIRWISE)
     return entries.filter((entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)));
   const last = new Set(new Map(entries.map((entry) => [identityOf(entry), entry])).values());
   return entries.filter((entry) => last.has(entry));
 }
 
 /** Up to this many entries, pairwise comparison is fastest. A client may send 100,000. */
-const PAIRWISE_MAX = 16;
+const MAX_PAIRWISE = 16;
 
 /** Returns a key that is equal for two entries if `isSame` holds for them. */
 const identityOf = ({ manager, operation, apiVersion, subresource = "" }: ManagerId): string =>
@@ -63,14 +63,14 @@ export const isSame = (entry: ManagerId, id: ManagerId): boolean =>
   (entry.operation === "Apply" || entry.apiVersion === id.apiVersion);
 
 /** Replaces or adds the entry of `id`, or removes it if `fields` is empty. */
-export function withManager(entries: readonly ManagerEntry[], id: ManagerId, fields: FieldSet, now_ms: number): ManagerEntry[] {
+export function withManager(entries: readonly ManagerEntry[], id: ManagerId, fields: FieldSet, nowMs: number): ManagerEntry[] {
   const rest = entries.filter((entry) => !isSame(entry, id));
   if (isEmptySet(fields)) return rest;
   const entry: ManagerEntry = {
     manager: id.manager,
     operation: id.operation,
     apiVersion: id.apiVersion,
-    time: rfc3339(now_ms),
+    time: rfc3339(nowMs),
     fieldsType: "FieldsV1",
     fieldsV1: inOrder(fields),
     ...(id.subresource ? { subresource: id.subresource } : {}),
@@ -79,19 +79,19 @@ export function withManager(entries: readonly ManagerEntry[], id: ManagerId, fie
 }
 
 /** The maximum number of Update entries per object. */
-const UPDATERS_MAX = 10;
+const MAX_UPDATERS = 10;
 const OLD_UPDATES = "ancient-changes";
 
 /** Merges the oldest Update entries of each version into one, so that managedFields stays bounded. */
 export function capUpdaters(entries: readonly ManagerEntry[]): ManagerEntry[] {
   const oldest = entries.filter(({ operation }) => operation === "Update");
   let count = oldest.length;
-  if (count <= UPDATERS_MAX) return [...entries];
+  if (count <= MAX_UPDATERS) return [...entries];
   /** The entries to merge, by version. */
   const buckets = new Map<string, NonEmpty<ManagerEntry>>();
   const kept = new Set(entries);
   for (const entry of oldest.sort(byAge)) {
-    if (count <= UPDATERS_MAX) break;
+    if (count <= MAX_UPDATERS) break;
     kept.delete(entry);
     const bucket = buckets.get(entry.apiVersion);
     if (bucket) {

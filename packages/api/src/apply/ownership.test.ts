@@ -31,7 +31,7 @@ function apply(live: KubeObject | undefined, { manager, labels, containers }: Ap
     },
   };
   const body = new TextEncoder().encode(JSON.stringify(object));
-  return applyServerSide(deployments, live, { body, manager, force: true, now_ms: Date.UTC(2026, 0, 1) }).object;
+  return applyServerSide(deployments, live, { body, manager, force: true, nowMs: Date.UTC(2026, 0, 1) }).object;
 }
 
 /** A model of KEP-555. A manager owns a field if its last apply had the present value. A field without an owner is removed. */

@@ -10,7 +10,7 @@ const deployments = builtinDefinitions().find("apps", "v1", "deployments")!;
 
 const created = (spec: object): KubeObject => {
   const object: KubeObject = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "d", uid: "u" }, spec };
-  trackManagedFields(deployments, object, undefined, { manager: "creator", now_ms: 0 });
+  trackManagedFields(deployments, object, undefined, { manager: "creator", nowMs: 0 });
   return object;
 };
 
@@ -18,7 +18,7 @@ const created = (spec: object): KubeObject => {
 function scaled(object: KubeObject, replicas: number, manager = "scaler"): string[] {
   const before = scaleWithManagers(deployments, object);
   const expected = { ...structuredClone(before), spec: replicas === 0 ? {} : { replicas } };
-  trackManagedFields(scales, expected, before, { manager, subresource: "scale", now_ms: 1000 });
+  trackManagedFields(scales, expected, before, { manager, subresource: "scale", nowMs: 1000 });
   writeScale(deployments, object, expected);
   return (object.metadata.managedFields as any[])
     .filter(({ fieldsV1 }) => fieldsV1["f:spec"]?.["f:replicas"])

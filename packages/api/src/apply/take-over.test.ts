@@ -19,12 +19,12 @@ const configMap = (data: Record<string, string>, annotations?: Record<string, st
 
 function created(object: any, manager: string): KubeObject {
   const copy = structuredClone(object);
-  trackManagedFields(configMaps, copy, undefined, { manager, now_ms: 0 });
+  trackManagedFields(configMaps, copy, undefined, { manager, nowMs: 0 });
   return copy;
 }
 
-const apply = (live: KubeObject | undefined, body: object, manager: string, now_ms = 0): any =>
-  applyServerSide(configMaps, live, { body: new TextEncoder().encode(JSON.stringify(body)), manager, force: false, now_ms }).object;
+const apply = (live: KubeObject | undefined, body: object, manager: string, nowMs = 0): any =>
+  applyServerSide(configMaps, live, { body: new TextEncoder().encode(JSON.stringify(body)), manager, force: false, nowMs }).object;
 
 test("kubectl's server-side apply takes over what its client-side apply has set, and keeps the annotation up to date", () => {
   const text = JSON.stringify(configMap({ a: "1" }));
@@ -52,7 +52,7 @@ test("an object keeps ten Update entries and merges older ones into one", () => 
   for (let i = 1; i < 14; i++) {
     const next = structuredClone(live) as any;
     next.data[`k${i}`] = "v";
-    trackManagedFields(configMaps, next, live, { manager: `m${i}`, now_ms: i * 1000 });
+    trackManagedFields(configMaps, next, live, { manager: `m${i}`, nowMs: i * 1000 });
     live = next;
   }
   const entries = live.metadata.managedFields as any[];
@@ -64,11 +64,11 @@ test("an object keeps ten Update entries and merges older ones into one", () => 
 test("an object with a list item that has no key has no managers", () => {
   const accounts = definitions.find("", "v1", "serviceaccounts")!;
   const account: any = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a" }, secrets: [{ name: "b" }] };
-  trackManagedFields(accounts, account, undefined, { manager: "m", now_ms: 0 });
+  trackManagedFields(accounts, account, undefined, { manager: "m", nowMs: 0 });
   assert.equal(account.metadata.managedFields.length, 1);
   const changed = structuredClone(account);
   changed.secrets.push({ namespace: "c" });
-  trackManagedFields(accounts, changed, account, { manager: "m", now_ms: 0 });
+  trackManagedFields(accounts, changed, account, { manager: "m", nowMs: 0 });
   assert.equal(changed.metadata.managedFields, undefined);
 });
 
@@ -77,7 +77,7 @@ test("a manager owns a field that it sends, even if the server drops it because 
   const body = { metadata: { name: "a" }, spec: { strategy: "OldestEmulationVersion", leaseDurationSeconds: 1 } };
   const { object } = decodeBody(leases, new TextEncoder().encode(JSON.stringify(body)));
   assert.deepEqual(object["spec"], { leaseDurationSeconds: 1 });
-  trackManagedFields(leases, object, undefined, { manager: "m", now_ms: 0 });
+  trackManagedFields(leases, object, undefined, { manager: "m", nowMs: 0 });
   const [entry] = object.metadata.managedFields as any[];
   assert.deepEqual(entry.fieldsV1, { "f:spec": { "f:leaseDurationSeconds": {}, "f:strategy": {} } });
 });

@@ -43,11 +43,11 @@ function columnOf({ name, type, jsonPath, format = "", description = "", priorit
   const path = parseJsonPath(jsonPath);
   const text = description || `Custom resource definition column (in JSONPath format): ${jsonPath}`;
   const column = { name, type: type as Column["type"], format, description: text, priority };
-  return { ...column, cell: (obj, now_ms) => cellOf(path(obj), type, now_ms) };
+  return { ...column, cell: (obj, nowMs) => cellOf(path(obj), type, nowMs) };
 }
 
 /** Returns the cell for the values at a column's path. As in upstream, it shows only the first value. */
-function cellOf(found: readonly unknown[], type: string, now_ms: number): Cell {
+function cellOf(found: readonly unknown[], type: string, nowMs: number): Cell {
   const [value] = found;
   if (value === undefined) return null;
   switch (type) {
@@ -58,16 +58,16 @@ function cellOf(found: readonly unknown[], type: string, now_ms: number): Cell {
     case "boolean":
       return typeof value === "boolean" ? value : null;
     case "date":
-      return typeof value === "string" ? ageText(value, now_ms) : null;
+      return typeof value === "string" ? ageText(value, nowMs) : null;
     default:
       return value === null ? "<no value>" : textOf(value);
   }
 }
 
-function ageText(value: string, now_ms: number): string {
+function ageText(value: string, nowMs: number): string {
   if (value === "" || value === "null") return "<unknown>";
-  const time_ms = parseRfc3339(value);
-  return Number.isNaN(time_ms) ? "<invalid>" : humanDuration(now_ms - time_ms);
+  const timeMs = parseRfc3339(value);
+  return Number.isNaN(timeMs) ? "<invalid>" : humanDuration(nowMs - timeMs);
 }
 
 const textOf = (value: unknown): string => (typeof value === "string" ? value : jsonText(deeplySorted(value)));

@@ -19,9 +19,9 @@ const [things] = customDefinitions(crd, deps);
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const thing = (spec: unknown): KubeObject => ({ apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" }, spec });
 
-const INT64_MAX = 2n ** 63n - 1n;
+const MAX_INT64 = 2n ** 63n - 1n;
 const int64 = fc
-  .oneof(fc.bigInt({ min: -INT64_MAX - 1n, max: INT64_MAX }), fc.constantFrom(INT64_MAX, -INT64_MAX - 1n, 2n ** 53n + 1n))
+  .oneof(fc.bigInt({ min: -MAX_INT64 - 1n, max: MAX_INT64 }), fc.constantFrom(MAX_INT64, -MAX_INT64 - 1n, 2n ** 53n + 1n))
   .map(normalizeInt64);
 const { value: anything } = fc.letrec((tie) => ({
   value: fc.oneof(
@@ -51,7 +51,7 @@ const ROUTES: Record<string, (spec: any) => KubeObject> = {
     return applyPatch(things!, thing({}), { type: "json", body: bytes(JSON.stringify(patch)) }).object;
   },
   "server-side apply": (spec) =>
-    applyServerSide(things!, undefined, { body: bytes(JSON.stringify(thing(spec))), manager: "m", force: false, now_ms: 0 }).object,
+    applyServerSide(things!, undefined, { body: bytes(JSON.stringify(thing(spec))), manager: "m", force: false, nowMs: 0 }).object,
 };
 for (const [route, store] of Object.entries(ROUTES)) {
   test(`a custom resource preserves 64-bit integers: ${route}`, () => {
@@ -60,7 +60,7 @@ for (const [route, store] of Object.entries(ROUTES)) {
         const stored = store(spec);
         assert.deepEqual(stored["spec"], spec);
         assert.deepEqual(readJson<KubeObject>(JSON.stringify(stored))["spec"], spec);
-        const cells = toTable(things!, [stored], { now_ms: 0 }).rows![0]!.cells;
+        const cells = toTable(things!, [stored], { nowMs: 0 }).rows![0]!.cells;
         assert.deepEqual(cells, ["a", spec.count]);
       }),
     );
@@ -74,9 +74,9 @@ test("a built-in kind's field rejects values beyond 64 bits, and 1e18 becomes an
       "activeDeadlineSeconds"
     ];
   assert.equal(deadline("1e18"), 10n ** 18n);
-  assert.equal(deadline(String(INT64_MAX)), INT64_MAX);
+  assert.equal(deadline(String(MAX_INT64)), MAX_INT64);
   assert.throws(
-    () => deadline(String(INT64_MAX + 1n)),
+    () => deadline(String(MAX_INT64 + 1n)),
     /cannot unmarshal number 9223372036854776000 into Go struct field .* of type int64/,
   );
   assert.throws(() => deadline("1.5"), /of type int64/);

@@ -1,4 +1,4 @@
-import { PATTERN_INSTRUCTIONS_MAX, tooLarge } from "../limits.ts";
+import { MAX_PATTERN_INSTRUCTIONS, tooLarge } from "../limits.ts";
 import { checkProgramSize } from "./regex.ts";
 import { innerSchemas, type JsonSchema } from "./structural.ts";
 
@@ -16,8 +16,8 @@ export function checkPatternBudget(schemas: readonly JsonSchema[]): void {
   let instructions = 0;
   for (const pattern of patterns) {
     instructions += compiledSize(pattern);
-    if (instructions > PATTERN_INSTRUCTIONS_MAX)
-      throw tooLarge(`limit is ${PATTERN_INSTRUCTIONS_MAX} instructions for all regular expressions of the schemas together`);
+    if (instructions > MAX_PATTERN_INSTRUCTIONS)
+      throw tooLarge(`limit is ${MAX_PATTERN_INSTRUCTIONS} instructions for all regular expressions of the schemas together`);
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { goKind } from "../decode/json.ts";
 import { cloneJson, setMember } from "../json-equal.ts";
-import { DEPTH_MAX, PROBLEMS_MAX } from "../limits.ts";
+import { MAX_DEPTH, MAX_PROBLEMS } from "../limits.ts";
 import { type ConformResult, conform, DecodeError, isObject, pathText } from "../schema/conform.ts";
 import { structOf } from "../schema/schema.ts";
 import { memberOf, type Structural } from "./structural.ts";
@@ -60,14 +60,14 @@ class Pruner implements ConformResult {
       const { unknown, keys } = conform(structOf("meta/v1.ObjectMeta"), metadata);
       this.keys += keys;
       const group = this.path.length === 0 ? 0 : 2;
-      for (const field of unknown) if (this.found[group].length < PROBLEMS_MAX) this.record([...this.path, "metadata", field], group);
+      for (const field of unknown) if (this.found[group].length < MAX_PROBLEMS) this.record([...this.path, "metadata", field], group);
     }
     this.object(schema, tree, preserved, true);
   }
 
   /** Prunes an object. `schema` is undefined if nothing is known about the object, as below `additionalProperties: true`. */
   private object(schema: Structural | undefined, tree: Record<string, unknown>, preserved: boolean, isResource: boolean): void {
-    if (this.path.length > DEPTH_MAX) throw new DecodeError("exceeded max depth");
+    if (this.path.length > MAX_DEPTH) throw new DecodeError("exceeded max depth");
     const keeps = preserved || schema?.preserve === true;
     for (const name of Object.keys(tree)) {
       this.keys++;
@@ -103,11 +103,11 @@ class Pruner implements ConformResult {
   }
 
   private record(path: readonly (string | number)[], group: 0 | 1 | 2 = 1): void {
-    if (this.found[group].length < PROBLEMS_MAX) this.found[group].push(pathText(path));
+    if (this.found[group].length < MAX_PROBLEMS) this.found[group].push(pathText(path));
   }
 
   private count(value: unknown, depth = this.path.length): void {
-    if (depth > DEPTH_MAX) throw new DecodeError("exceeded max depth");
+    if (depth > MAX_DEPTH) throw new DecodeError("exceeded max depth");
     if (Array.isArray(value)) for (const item of value) this.count(item, depth + 1);
     else if (isObject(value)) {
       for (const name in value) {

@@ -5,7 +5,7 @@
 import { RE2JS } from "@bufbuild/re2";
 
 /** A step is the visit of one instruction while matching, and takes about 50 ns. */
-const STEPS_MAX = 10_000_000;
+const MAX_STEPS = 10_000_000;
 const STEPS_PER_COMPILED_INSTRUCTION = 50;
 const STEPS_PER_DFA_STATE = 50;
 
@@ -23,13 +23,13 @@ export class RegexBudget {
   private steps = 0;
 
   get isExceeded(): boolean {
-    return this.steps > STEPS_MAX;
+    return this.steps > MAX_STEPS;
   }
 
   /** @throws RegexBudgetError */
   charge(steps: number): void {
     this.steps += steps;
-    if (this.steps > STEPS_MAX) throw new RegexBudgetError();
+    if (this.steps > MAX_STEPS) throw new RegexBudgetError();
   }
 }
 
@@ -47,14 +47,14 @@ export function withRegexBudget<T>(budget: RegexBudget, run: () => T): T {
   }
 }
 
-const CACHE_MAX = 1_000;
+const MAX_CACHE = 1_000;
 /** An instruction takes about 600 bytes, so the size of the cached programs is limited, too. */
-const CACHED_INSTRUCTIONS_MAX = 150_000;
+const MAX_CACHED_INSTRUCTIONS = 150_000;
 const cache = new Map<string, RE2JS>();
 let cachedInstructions = 0;
 
 function reserveCache(instructions: number): void {
-  if (cache.size >= CACHE_MAX || cachedInstructions + instructions > CACHED_INSTRUCTIONS_MAX) {
+  if (cache.size >= MAX_CACHE || cachedInstructions + instructions > MAX_CACHED_INSTRUCTIONS) {
     cache.clear();
     cachedInstructions = 0;
   }
@@ -102,7 +102,7 @@ export function testPattern(compiled: RE2JS, text: string): boolean {
 }
 
 /** Counted repetitions are unrolled, so the seven characters `a{1000}` are a thousand instructions. */
-const INSTRUCTIONS_MAX = 30_000;
+const MAX_INSTRUCTIONS = 30_000;
 /** An escape, a character class, a counted repetition, or any other character. */
 const PATTERN_PARTS = /\\.|\[\^?\]?(?:\\.|[^\]\\])*\]?|\{(\d{1,4})(?:,(\d{0,4}))?\}|./gs;
 /** The upper end of a range of non-ASCII characters. */
@@ -124,7 +124,7 @@ function parsingCost(pattern: string): number {
  */
 export function checkProgramSize(pattern: string): number {
   const tooLarge = () => new Error("error parsing regexp: expression too large");
-  if (pattern.length > INSTRUCTIONS_MAX) throw tooLarge();
+  if (pattern.length > MAX_INSTRUCTIONS) throw tooLarge();
   const groupStarts: number[] = [];
   let size = parsingCost(pattern);
   let lastPart = 0;
@@ -135,7 +135,7 @@ export function checkProgramSize(pattern: string): number {
       lastPart = 1;
       size++;
     } else size += lastPart * Math.max(Number(max || min) - 1, 0);
-    if (size > INSTRUCTIONS_MAX) throw tooLarge();
+    if (size > MAX_INSTRUCTIONS) throw tooLarge();
   }
   return size;
 }

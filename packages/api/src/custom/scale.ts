@@ -45,7 +45,7 @@ export function scaleView(paths: ScalePaths): ScaleView {
   };
 }
 
-const REPLICAS_MAX = 2 ** 31 - 1;
+const MAX_REPLICAS = 2 ** 31 - 1;
 
 /** Validates the values at the scale paths, regardless of what the schema allows there. */
 export function validateScale(paths: ScalePaths, obj: KubeObject, errors: FieldErrors): void {
@@ -58,7 +58,7 @@ function validateReplicas(path: string, obj: KubeObject, errors: FieldErrors): v
   const problem = accessProblem(obj, simplePath(path), "int64");
   if (problem !== undefined) errors.invalid(path, 0, problem);
   else if (replicas < 0) errors.invalid(path, replicas, "should be a non-negative integer");
-  else if (replicas > REPLICAS_MAX) errors.invalid(path, replicas, `should be less than or equal to ${REPLICAS_MAX}`);
+  else if (replicas > MAX_REPLICAS) errors.invalid(path, replicas, `should be less than or equal to ${MAX_REPLICAS}`);
 }
 
 export function validateScaleStatus(paths: ScalePaths, obj: KubeObject, errors: FieldErrors): void {

@@ -6,7 +6,7 @@ import type { CrdVersion } from "./crd.ts";
 import { readPath } from "./jsonpath.ts";
 import { memberOf, type Structural } from "./structural.ts";
 
-const FIELDS_MAX = 8;
+const MAX_FIELDS = 8;
 const TYPES = new Set(["string", "boolean", "integer"]);
 
 /** Returns the segments of a path, such as ["spec", "image"] for `.spec.image`, or the reason why it doesn't resolve. */
@@ -46,7 +46,7 @@ export function validateSelectableFields(
     if (seen.has(jsonPath)) errors.duplicate(at, jsonPath);
     seen.add(jsonPath);
   }
-  if (seen.size > FIELDS_MAX) errors.tooMany(field, seen.size, FIELDS_MAX);
+  if (seen.size > MAX_FIELDS) errors.tooMany(field, seen.size, MAX_FIELDS);
 }
 
 /** Returns functions that read the selectable fields, by the names that selectors use, such as "spec.image". */

@@ -1,12 +1,12 @@
 import { editDistance } from "@flotilla/base";
 import type { FieldErrors } from "../field-error.ts";
-import { PROBLEMS_MAX } from "../limits.ts";
+import { MAX_PROBLEMS } from "../limits.ts";
 import { isObject } from "../schema/conform.ts";
 import { memberOf, memberPath, type Structural } from "./structural.ts";
 
 /** A file may name its own type, even if its schema doesn't. */
 const IMPLIED = new Set(["apiVersion", "kind"]);
-const TYPOS_MAX = 2;
+const MAX_TYPOS = 2;
 
 /** Reports the fields that a schema doesn't have, each with the fields that are allowed in its place. */
 export function reportUnknownFields(schema: Structural, value: unknown, path: string, errors: FieldErrors): void {
@@ -16,7 +16,7 @@ export function reportUnknownFields(schema: Structural, value: unknown, path: st
   // Validation reports an object where another type belongs.
   if (!isObject(value) || !["object", ""].includes(schema.type)) return;
   for (const [name, inner] of Object.entries(value)) {
-    if (errors.list.length >= PROBLEMS_MAX) return;
+    if (errors.list.length >= MAX_PROBLEMS) return;
     const member = memberOf(schema, name);
     if (member) reportUnknownFields(member, inner, memberPath(schema, path, name), errors);
     else if (!schema.preserve && !schema.additional && !(path === "" && IMPLIED.has(name))) {
@@ -28,9 +28,9 @@ export function reportUnknownFields(schema: Structural, value: unknown, path: st
 function unknownField(name: string, allowed: readonly string[]): string {
   if (allowed.length === 0) return "unknown field; no fields are allowed here";
   const [closest] = allowed
-    .filter((field) => Math.abs(field.length - name.length) <= TYPOS_MAX)
+    .filter((field) => Math.abs(field.length - name.length) <= MAX_TYPOS)
     .map((field) => ({ field, typos: editDistance(name.toLowerCase(), field.toLowerCase()) }))
-    .filter(({ typos }) => typos <= Math.min(TYPOS_MAX, name.length / 3))
+    .filter(({ typos }) => typos <= Math.min(MAX_TYPOS, name.length / 3))
     .sort((a, b) => a.typos - b.typos);
   return `unknown field${closest ? ` (did you mean "${closest.field}"?)` : ""}; allowed fields: ${allowed.toSorted().join(", ")}`;
 }

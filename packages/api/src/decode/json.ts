@@ -1,6 +1,6 @@
 /** Parses JSON bodies with Go's error messages, and finds duplicate members. The search costs little if there are none. */
 import { readJson, stringEnd } from "@flotilla/base";
-import { DEPTH_MAX, MESSAGES_CHARS_MAX, PROBLEMS_MAX, ValueBudget } from "../limits.ts";
+import { MAX_DEPTH, MAX_MESSAGES_CHARS, MAX_PROBLEMS, ValueBudget } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 
 const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -25,7 +25,7 @@ export function parseJson(text: string, budget = new ValueBudget()): unknown {
  */
 export function checkLimits(text: string, budget: ValueBudget): void {
   // Each level and each value takes at least two characters, so short bodies, the common case, needn't be scanned.
-  if (text.length <= 2 * DEPTH_MAX) return budget.charge(text.length >> 1);
+  if (text.length <= 2 * MAX_DEPTH) return budget.charge(text.length >> 1);
   let depth = 0;
   let values = 1;
   for (let at = 0; at < text.length; at++) {
@@ -33,7 +33,7 @@ export function checkLimits(text: string, budget: ValueBudget): void {
     if (code === 0x22) at = stringEnd(text, at);
     else if (code === 0x2c || code === 0x3a) values++;
     else if (code === 0x7b || code === 0x5b) {
-      if (++depth > DEPTH_MAX) throw new DecodeError("exceeded max depth");
+      if (++depth > MAX_DEPTH) throw new DecodeError("exceeded max depth");
       // The first member has no comma before it. The closing bracket is two codes after the opening one.
       if (text.charCodeAt(at + 1) !== code + 2) values++;
     } else if (code === 0x7d || code === 0x5d) depth--;
@@ -71,7 +71,7 @@ export function duplicateMembers(text: string): string[] {
   const found = new Set<string>();
   let chars = 0;
   visitMembers(text, (path, repeated) => {
-    if (!repeated || found.size >= PROBLEMS_MAX || chars >= MESSAGES_CHARS_MAX) return;
+    if (!repeated || found.size >= MAX_PROBLEMS || chars >= MAX_MESSAGES_CHARS) return;
     chars += path.length;
     found.add(path);
   });
@@ -86,23 +86,23 @@ export function fieldProblems(text: string, unknown: readonly string[]): string[
   const chars = { compared: 0, reported: 0 };
   let unknownDepth = Number.POSITIVE_INFINITY;
   const isUnknown = (path: string): boolean => {
-    if (!unknownLengths.has(path.length) || chars.compared >= MESSAGES_CHARS_MAX) return false;
+    if (!unknownLengths.has(path.length) || chars.compared >= MAX_MESSAGES_CHARS) return false;
     chars.compared += path.length;
     return unknownPaths.has(path);
   };
   visitMembers(text, (path, repeated, depth) => {
-    if (found.size >= PROBLEMS_MAX || depth > unknownDepth) return;
+    if (found.size >= MAX_PROBLEMS || depth > unknownDepth) return;
     unknownDepth = Number.POSITIVE_INFINITY;
     if (isUnknown(path)) {
       unknownDepth = depth;
       found.add(`unknown field "${path}"`);
-    } else if (repeated && chars.reported < MESSAGES_CHARS_MAX) {
+    } else if (repeated && chars.reported < MAX_MESSAGES_CHARS) {
       chars.reported += path.length;
       found.add(`duplicate field "${path}"`);
     }
   });
   // Paths that were truncated or not compared go last.
-  for (const path of unknown) if (found.size < PROBLEMS_MAX) found.add(`unknown field "${path}"`);
+  for (const path of unknown) if (found.size < MAX_PROBLEMS) found.add(`unknown field "${path}"`);
   return [...found];
 }
 

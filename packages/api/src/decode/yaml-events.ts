@@ -4,18 +4,18 @@ import { tooLarge } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 
 /** Lower than the limit for JSON, because the parser moves all events of a collection once for each level around it. */
-export const YAML_DEPTH_MAX = 200;
+export const MAX_YAML_DEPTH = 200;
 /**
  * Lower than the limit for JSON, because a node takes ten times as long to parse. A real CustomResourceDefinition of 1.5 MB has about half
  * as many. The scalars of a block sequence count twice, because the parser first reads them as possible keys.
  */
-export const YAML_NODES_MAX = 100_000;
+export const MAX_YAML_NODES = 100_000;
 /** The parser indexes all lines for each error, and splits block scalars into lines. */
-const LINES_MAX = 500_000;
+const MAX_LINES = 500_000;
 /** How many characters may be parsed again after indenting a line. */
-const REPARSED_CHARS_MAX = 1024 * 1024;
+const MAX_REPARSED_CHARS = 1024 * 1024;
 /** The maximum number of parse attempts, however short the input. */
-const ATTEMPTS_MAX = 500;
+const MAX_ATTEMPTS = 500;
 
 export interface YamlEvents {
   events: Event[];
@@ -44,7 +44,7 @@ export function yamlEvents(text: string): YamlEvents {
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error;
       const { reason, mark } = error;
-      const mayRetry = attempt < ATTEMPTS_MAX && attempt * source.length <= REPARSED_CHARS_MAX;
+      const mayRetry = attempt < MAX_ATTEMPTS && attempt * source.length <= MAX_REPARSED_CHARS;
       if (reason !== "deficient indentation" || !mark || !mayRetry) {
         const problem = reason.startsWith("nesting exceeded") ? "exceeded max depth" : reason;
         throw new DecodeError(`line ${(mark?.line ?? 0) + 1}: ${problem}`, { cause: error });
@@ -64,8 +64,8 @@ function countingDepthLimit(): number {
   let nodes = 0;
   const limit = {
     valueOf() {
-      if (++nodes > YAML_NODES_MAX) throw tooLarge(`limit is ${YAML_NODES_MAX} nodes of YAML; JSON may have more`);
-      return YAML_DEPTH_MAX;
+      if (++nodes > MAX_YAML_NODES) throw tooLarge(`limit is ${MAX_YAML_NODES} nodes of YAML; JSON may have more`);
+      return MAX_YAML_DEPTH;
     },
   };
   // Comparisons convert the object to its number.
@@ -73,13 +73,13 @@ function countingDepthLimit(): number {
 }
 
 function checkLines(text: string): void {
-  if (text.length <= LINES_MAX) return;
+  if (text.length <= MAX_LINES) return;
   let lines = 0;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code === 0x0a || (code === 0x0d && text.charCodeAt(at + 1) !== 0x0a)) lines++;
   }
-  if (lines > LINES_MAX) throw tooLarge(`limit is ${LINES_MAX} lines of YAML`);
+  if (lines > MAX_LINES) throw tooLarge(`limit is ${MAX_LINES} lines of YAML`);
 }
 
 function deepestIndentation(text: string): number {

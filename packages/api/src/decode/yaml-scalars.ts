@@ -18,7 +18,7 @@ const WORDS = new Map<string, YamlScalar>([
   ...spellings(".nan .NaN .NAN", Number.NaN),
   ["", null],
 ]);
-const WORD_CHARS_MAX = 5;
+const MAX_WORD_CHARS = 5;
 
 const DECIMAL = /^[1-9][0-9]{0,14}$/;
 const INTEGER = /^[-+]?(?:0b[01_]+|0o[0-7_]+|0x[0-9a-fA-F_]+|[0-9][0-9_]*)$/;
@@ -26,7 +26,7 @@ const FLOAT = /^[-+]?(?:[0-9][0-9_]*(?:\.[0-9_]*)?|\.[0-9][0-9_]*)(?:[eE][-+]?[0
 
 /** Returns the value of a scalar without quotes or a tag. */
 export function plainScalar(text: string): YamlScalar {
-  const word = text.length <= WORD_CHARS_MAX ? WORDS.get(text) : undefined;
+  const word = text.length <= MAX_WORD_CHARS ? WORDS.get(text) : undefined;
   if (word !== undefined) return word;
   if (text.charAt(0) > "9") return text;
   if (DECIMAL.test(text)) return Number(text);

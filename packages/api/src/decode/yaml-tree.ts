@@ -10,17 +10,17 @@ import {
   type SequenceEvent,
 } from "js-yaml";
 import { cloneJson, setMember } from "../json-equal.ts";
-import { PROBLEMS_MAX, ValueBudget } from "../limits.ts";
+import { MAX_PROBLEMS, ValueBudget } from "../limits.ts";
 import { DecodeError, isObject } from "../schema/conform.ts";
-import { YAML_DEPTH_MAX, type YamlEvents } from "./yaml-events.ts";
+import { MAX_YAML_DEPTH, type YamlEvents } from "./yaml-events.ts";
 import { plainScalar, taggedScalar } from "./yaml-scalars.ts";
 
 /** The position of an anchor or a tag that a node doesn't have. */
 const ABSENT = -1;
 /** Aliases may repeat as much text as a body may have. */
-const ALIASED_CHARS_MAX = 3 * 1024 * 1024;
+const MAX_ALIASED_CHARS = 3 * 1024 * 1024;
 /** As in upstream's parser, aliases may make up 99% of a document that has more than 1,000 values. */
-const ALIAS_RATIO_MAX = 0.99;
+const MAX_ALIAS_RATIO = 0.99;
 const SMALL_DOCUMENT_VALUES = 1_000;
 
 /** A node with an anchor. Its size includes what the aliases in it have added. */
@@ -97,14 +97,14 @@ export class YamlTree {
     this.aliased.values += anchored.values;
     this.aliased.chars += anchored.chars;
     const values = this.total.values + anchored.values;
-    const isMostlyAliases = values > SMALL_DOCUMENT_VALUES && this.aliased.values > ALIAS_RATIO_MAX * values;
-    if (isMostlyAliases || this.aliased.chars > ALIASED_CHARS_MAX) throw new DecodeError("document contains excessive aliasing");
+    const isMostlyAliases = values > SMALL_DOCUMENT_VALUES && this.aliased.values > MAX_ALIAS_RATIO * values;
+    if (isMostlyAliases || this.aliased.chars > MAX_ALIASED_CHARS) throw new DecodeError("document contains excessive aliasing");
     this.grow(anchored.values, anchored.chars, depth + anchored.height);
     return cloneJson(anchored.value);
   }
 
   private grow(values: number, chars: number, depth: number): void {
-    if (depth > YAML_DEPTH_MAX) throw new DecodeError("exceeded max depth");
+    if (depth > MAX_YAML_DEPTH) throw new DecodeError("exceeded max depth");
     this.budget.charge(values);
     this.total.values += values;
     this.total.chars += chars;
@@ -131,7 +131,7 @@ export class YamlTree {
       }
       if (typeof key === "object" && key !== null) throw new DecodeError("invalid map key: it is a map or a list");
       const name = String(key ?? "");
-      if (Object.hasOwn(map, name) && this.duplicates.length < PROBLEMS_MAX)
+      if (Object.hasOwn(map, name) && this.duplicates.length < MAX_PROBLEMS)
         this.duplicates.push({ key, position: Math.max(positionOf(valueEvent), positionOf(keyEvent)) });
       setMember(map, name, value);
     }

@@ -23,7 +23,7 @@ const CONTEXT = 3;
 /** In inputs of at least this many lines, a line that makes up more than 1% can't start a match. */
 const LONG_LINES = 200;
 /** The search takes cubic time at worst. After this many comparisons of lines, the remaining ranges count as different. */
-const STEPS_MAX = 1_000_000;
+const MAX_STEPS = 1_000_000;
 
 /** Returns the diff with three lines of context, or "" if the inputs are equal. Each line ends with a newline. */
 export function unifiedDiff(before: string, after: string): string {
@@ -74,7 +74,7 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
   let steps = 0;
   const search = (aStart: number, aEnd: number, bStart: number, bEnd: number) => {
     steps += stepsBefore[aEnd]! - stepsBefore[aStart]!;
-    if (steps > STEPS_MAX) return;
+    if (steps > MAX_STEPS) return;
     const match = longest(a, b, candidates, [aStart, aEnd], [bStart, bEnd]);
     if (match.size === 0) return;
     search(aStart, match.at, bStart, match.to);

@@ -13,7 +13,7 @@ import type { KubeObject } from "../types.ts";
 const definitions = builtinDefinitions();
 const RUNS = 8;
 /** Objects are nested up to this depth. Optional fields further down are left out. */
-const DEPTH_MAX = 5;
+const MAX_DEPTH = 5;
 
 const text = fc.string({ maxLength: 6 });
 const nonEmptyText = fc.string({ minLength: 1, maxLength: 6 });
@@ -68,7 +68,7 @@ function memberOf(field: Field, depth: number): fc.Arbitrary<unknown> {
 function structArbitrary(type: StructType, depth: number): fc.Arbitrary<Record<string, unknown>> {
   const members = [...type.fields.values()].filter((field) => field.json !== "kind" && field.json !== "apiVersion");
   const always = new Set(type.always.map(({ json }) => json));
-  const expected = depth < DEPTH_MAX ? members : members.filter(({ json }) => always.has(json));
+  const expected = depth < MAX_DEPTH ? members : members.filter(({ json }) => always.has(json));
   const model = Object.fromEntries(expected.map((field) => [field.json, fc.option(fc.constant(field), { nil: undefined, freq: 3 })]));
   return fc.record(model).chain((chosen) => {
     const fields = Object.values(chosen).filter((field): field is Field => field !== undefined);

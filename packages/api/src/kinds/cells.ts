@@ -4,9 +4,9 @@ export const NONE = "<none>";
 export const UNSET = "<unset>";
 
 /** Joins the first few strings and counts the rest, such as "a,b,c + 2 more...". */
-export function firstFew(texts: readonly string[], shown_max = 3, separator = ","): string {
-  const more = texts.length > shown_max ? ` + ${texts.length - shown_max} more...` : "";
-  return texts.slice(0, shown_max).join(separator) + more;
+export function firstFew(texts: readonly string[], maxShown = 3, separator = ","): string {
+  const more = texts.length > maxShown ? ` + ${texts.length - maxShown} more...` : "";
+  return texts.slice(0, maxShown).join(separator) + more;
 }
 
 /** Shows labels as "a=b,c=d", or as "<none>". */

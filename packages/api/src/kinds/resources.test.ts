@@ -11,7 +11,7 @@ import type { KubeObject } from "../types.ts";
 
 const definitions = builtinDefinitions();
 const NOW = Date.UTC(2025, 0, 1);
-const context: WriteContext = { now_ms: NOW, newUid: () => "uid-1", randomSuffix: (length) => "x".repeat(length), namespace: "default" };
+const context: WriteContext = { nowMs: NOW, newUid: () => "uid-1", randomSuffix: (length) => "x".repeat(length), namespace: "default" };
 
 test("every kind has its type in the schema, a cell for each column, and idempotent defaults", () => {
   for (const def of definitions.all()) {

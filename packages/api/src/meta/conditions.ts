@@ -18,8 +18,8 @@ export function isConditionTrue(conditions: readonly { type: string; status: str
 }
 
 /** Returns since when the condition has had its status. This is the old transition time, or now if the status changes. */
-export function transitionTime(old: { status?: string; lastTransitionTime?: string } | undefined, status: string, now_ms: number): string {
-  return (old?.status === status && old.lastTransitionTime) || rfc3339(now_ms);
+export function transitionTime(old: { status?: string; lastTransitionTime?: string } | undefined, status: string, nowMs: number): string {
+  return (old?.status === status && old.lastTransitionTime) || rfc3339(nowMs);
 }
 
 /**
@@ -29,9 +29,9 @@ export function transitionTime(old: { status?: string; lastTransitionTime?: stri
 export function replaceCondition<C extends Condition>(
   conditions: readonly C[] | undefined,
   next: Omit<C, "lastTransitionTime">,
-  now_ms: number,
+  nowMs: number,
 ): C[] {
   const old = findCondition(conditions, next.type);
-  const set = { ...next, lastTransitionTime: transitionTime(old, next.status, now_ms) } as C;
+  const set = { ...next, lastTransitionTime: transitionTime(old, next.status, nowMs) } as C;
   return old && conditions ? conditions.map((each) => (each === old ? set : each)) : [...(conditions ?? []), set];
 }

@@ -9,23 +9,23 @@ export const TRACEPARENT = "tracing.k8s.io/traceparent";
 export const TRACED_AT = "flotilla.dev/traced-at";
 
 /** Work on an object belongs to its last write for this long. Otherwise a pod that crashes after a month would extend the old trace. */
-const TRACE_MS_MAX = 5 * 60_000;
+const MAX_TRACE_MS = 5 * 60_000;
 
 interface Annotated {
   metadata: { annotations?: Record<string, string> };
 }
 
 /** Returns the traceparent of the object's last write, or undefined if that wasn't traced or is too long ago. */
-export function traceparentOf({ metadata: { annotations } }: Annotated, now_ms: number): string | undefined {
+export function traceparentOf({ metadata: { annotations } }: Annotated, nowMs: number): string | undefined {
   // Users can write the annotations, so a time in the far future must not keep the object traced until then.
-  const distance_ms = Math.abs(now_ms - parseRfc3339(annotations?.[TRACED_AT] ?? ""));
-  return distance_ms < TRACE_MS_MAX ? annotations?.[TRACEPARENT] : undefined;
+  const distanceMs = Math.abs(nowMs - parseRfc3339(annotations?.[TRACED_AT] ?? ""));
+  return distanceMs < MAX_TRACE_MS ? annotations?.[TRACEPARENT] : undefined;
 }
 
 /** Records the span of a write in the object. If the write has none, this removes the record of an earlier one. */
-export function setTraceparent({ metadata }: Annotated, traceparent: string | undefined, now_ms: number): void {
+export function setTraceparent({ metadata }: Annotated, traceparent: string | undefined, nowMs: number): void {
   if (traceparent !== undefined) {
-    const annotations = { ...metadata.annotations, [TRACEPARENT]: traceparent, [TRACED_AT]: rfc3339(now_ms) };
+    const annotations = { ...metadata.annotations, [TRACEPARENT]: traceparent, [TRACED_AT]: rfc3339(nowMs) };
     // The object must stay valid, or all later updates would be rejected.
     if (!areTooLarge(annotations)) metadata.annotations = annotations;
   } else if (metadata.annotations?.[TRACED_AT] !== undefined) {

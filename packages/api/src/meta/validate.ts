@@ -5,7 +5,7 @@ import { jsonEqual } from "../json-equal.ts";
 import { asPrefix, byteLength, dns1123LabelErrors, dns1123SubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../names.ts";
 import type { KubeObject, ObjectMeta, OwnerReference } from "../types.ts";
 
-const ANNOTATIONS_BYTES_MAX = 256 * 1024;
+const MAX_ANNOTATIONS_BYTES = 256 * 1024;
 export const ORPHAN_FINALIZER = "orphan";
 export const FOREGROUND_FINALIZER = "foregroundDeletion";
 /** The standard finalizers, which need no domain in their names. */
@@ -45,13 +45,13 @@ export function validateLabels(labels: Record<string, string> | undefined, field
 export function validateAnnotations(annotations: Record<string, string> | undefined, field: string, errors: FieldErrors): void {
   if (!annotations) return;
   for (const key of Object.keys(annotations)) errors.invalidEach(field, key, qualifiedNameErrors(key.toLowerCase()));
-  if (areTooLarge(annotations)) errors.tooLong(field, ANNOTATIONS_BYTES_MAX);
+  if (areTooLarge(annotations)) errors.tooLong(field, MAX_ANNOTATIONS_BYTES);
 }
 
 export function areTooLarge(annotations: Record<string, string>): boolean {
-  let size_bytes = 0;
-  for (const [key, value] of Object.entries(annotations)) size_bytes += byteLength(key) + byteLength(value);
-  return size_bytes > ANNOTATIONS_BYTES_MAX;
+  let sizeBytes = 0;
+  for (const [key, value] of Object.entries(annotations)) sizeBytes += byteLength(key) + byteLength(value);
+  return sizeBytes > MAX_ANNOTATIONS_BYTES;
 }
 
 function validateOwners(owners: readonly OwnerReference[], errors: FieldErrors): void {

@@ -6,7 +6,7 @@ import type { Decoded, FieldValidation, PatchRequest, PatchType, ResourceDefinit
 import { FieldErrors, invalidError } from "../field-error.ts";
 import { cloneJson } from "../json-equal.ts";
 import { jsonText } from "../json-text.ts";
-import { PROBLEMS_MAX } from "../limits.ts";
+import { MAX_PROBLEMS } from "../limits.ts";
 import { DecodeError, isObject } from "../schema/conform.ts";
 import { structOf } from "../schema/schema.ts";
 import { addNulls } from "../schema/unset.ts";
@@ -42,7 +42,7 @@ export function applyPatch(def: ResourceDefinition, live: KubeObject, patch: Pat
   if (!def.custom && isObject(result) && !result["apiVersion"]) {
     const unknown = Object.keys(result).filter((name) => name !== "kind" && name !== "apiVersion");
     if (patch.fieldValidation === "Warn")
-      for (const name of unknown.sort().slice(0, PROBLEMS_MAX)) patch.warn?.(`unknown field ${JSON.stringify(name)}`);
+      for (const name of unknown.sort().slice(0, MAX_PROBLEMS)) patch.warn?.(`unknown field ${JSON.stringify(name)}`);
     throw missingNameError(live);
   }
   if (def.custom && isObject(result)) checkCustomType(def, result, () => shownInError(def, live, patch.type, text));
@@ -101,7 +101,7 @@ function problemsOf(text: string, type: PatchType, parsed: unknown): string[] {
   const unknown = operations.flatMap((operation, index) =>
     Object.keys(operation ?? {}).flatMap((field) => (OPERATION_FIELDS.has(field) ? [] : [`[${index}].${field}`])),
   );
-  return fieldProblems(text, unknown.slice(0, PROBLEMS_MAX)).map((problem) => `json patch ${problem}`);
+  return fieldProblems(text, unknown.slice(0, MAX_PROBLEMS)).map((problem) => `json patch ${problem}`);
 }
 
 function patched(def: ResourceDefinition, live: KubeObject, type: PatchType, parsed: unknown): unknown {

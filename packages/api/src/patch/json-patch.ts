@@ -1,19 +1,19 @@
 /** Applies JSON patches (RFC 6902) to plain JSON values. */
 import { checkLimits } from "../decode/json.ts";
 import { cloneJson, jsonEqual, setMember } from "../json-equal.ts";
-import { DEPTH_MAX, tooLarge, ValueBudget } from "../limits.ts";
+import { MAX_DEPTH, tooLarge, ValueBudget } from "../limits.ts";
 import { DecodeError, isObject } from "../schema/conform.ts";
 import { type ApiError, apiError, isApiError } from "../status.ts";
 
-const OPERATIONS_MAX = 10_000;
+const MAX_OPERATIONS = 10_000;
 /**
  * The copies of one patch may add this many bytes in total, because copies of copies grow exponentially (upstream:
  * AccumulatedCopySizeLimit).
  */
-const COPIED_BYTES_MAX = 3 * 1024 * 1024;
+const MAX_COPIED_BYTES = 3 * 1024 * 1024;
 
 /** Adding or removing a list item shifts all items after it. One patch may shift this many in total. */
-const SHIFTED_ITEMS_MAX = 30_000_000;
+const MAX_SHIFTED_ITEMS = 30_000_000;
 
 /** What the operations of one patch have cost so far. */
 interface Cost {
@@ -48,8 +48,8 @@ export class JsonPatchError extends Error {
 export function applyJsonPatch(document: unknown, patch: unknown): unknown {
   if (patch === null) return document;
   if (!Array.isArray(patch)) throw notDecoded(patch, "[]handlers.jsonPatchOp");
-  if (patch.length > OPERATIONS_MAX) {
-    throw tooLarge(`The allowed maximum operations in a JSON patch is ${OPERATIONS_MAX}, got ${patch.length}`);
+  if (patch.length > MAX_OPERATIONS) {
+    throw tooLarge(`The allowed maximum operations in a JSON patch is ${MAX_OPERATIONS}, got ${patch.length}`);
   }
   for (const operation of patch) if (operation !== null && !isObject(operation)) throw notDecoded(operation, "handlers.jsonPatchOp");
   const cost: Cost = { copiedBytes: 0, copiedValues: new ValueBudget(), shiftedItems: 0 };
@@ -118,8 +118,8 @@ const testTarget = (doc: unknown, path: string): PointerTarget =>
 function copyOf(value: unknown, cost: Cost): unknown {
   const text = JSON.stringify(value);
   cost.copiedBytes += text.length;
-  if (cost.copiedBytes > COPIED_BYTES_MAX) {
-    const problem = `the accumulated size increase of copy is ${cost.copiedBytes}, exceeding the limit ${COPIED_BYTES_MAX}`;
+  if (cost.copiedBytes > MAX_COPIED_BYTES) {
+    const problem = `the accumulated size increase of copy is ${cost.copiedBytes}, exceeding the limit ${MAX_COPIED_BYTES}`;
     throw new JsonPatchError(`Unable to complete the copy, ${problem}`);
   }
   try {
@@ -133,7 +133,7 @@ function copyOf(value: unknown, cost: Cost): unknown {
 
 function countShift(cost: Cost, items: number): void {
   cost.shiftedItems += items;
-  if (cost.shiftedItems > SHIFTED_ITEMS_MAX) throw tooLarge(`a JSON patch may shift at most ${SHIFTED_ITEMS_MAX} list items`);
+  if (cost.shiftedItems > MAX_SHIFTED_ITEMS) throw tooLarge(`a JSON patch may shift at most ${MAX_SHIFTED_ITEMS} list items`);
 }
 
 /** The location that a JSON pointer (RFC 6901) refers to: an object key or an array index. It may hold no value. */
@@ -145,10 +145,10 @@ interface PointerTarget {
 /** Returns undefined if the parent doesn't exist or isn't a container. The document root is not a location. */
 function find(doc: unknown, pointer: string): PointerTarget | undefined {
   const parts = pointer
-    .split("/", DEPTH_MAX + 2)
+    .split("/", MAX_DEPTH + 2)
     .slice(1)
     .map(unescapePart);
-  if (parts.length > DEPTH_MAX) return undefined;
+  if (parts.length > MAX_DEPTH) return undefined;
   const key = parts.pop();
   let at = doc;
   for (const part of parts) {

@@ -19,7 +19,7 @@ const RETAIN = "$retainKeys";
 const DIRECTIVE = "$patch";
 
 /** A patch may name a list item several times, and each time the whole item is merged again. This limits the size of these items. */
-const REMERGED_CHARS_MAX = 512 * 1024;
+const MAX_REMERGED_CHARS = 512 * 1024;
 
 /** What one patch has cost so far. */
 interface Cost {
@@ -135,7 +135,7 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
     const at = indexes.get(id) ?? result.length;
     indexes.set(id, at);
     if (merged.has(at)) cost.remergedChars += JSON.stringify(result[at]).length;
-    if (cost.remergedChars > REMERGED_CHARS_MAX) throw tooLarge("the patch names the same list items too often");
+    if (cost.remergedChars > MAX_REMERGED_CHARS) throw tooLarge("the patch names the same list items too often");
     merged.add(at);
     result[at] = mergeObject(type, result[at] ?? {}, item, cost);
   }

@@ -12,13 +12,13 @@ import { type Field, type StructType, structOf } from "../schema/schema.ts";
 import { decodeSchemaUnion } from "./schema-union.ts";
 
 type Tree = Record<string, unknown>;
-const DEPTH_MAX = 200;
+const MAX_DEPTH = 200;
 /** Go's zero time, which is in the year 1, in seconds since the epoch. */
 const ZERO_TIME_SECONDS = -62135596800;
 
 /** @param budget limits the values of a request body */
 export function decodeMessage(type: StructType, bytes: Uint8Array, budget = new ValueBudget(Number.POSITIVE_INFINITY), depth = 0): Tree {
-  if (depth > DEPTH_MAX) throw new DecodeError("proto: exceeded max depth");
+  if (depth > MAX_DEPTH) throw new DecodeError("proto: exceeded max depth");
   const byNumber = fieldsByNumber(type);
   const reader = new Reader(bytes);
   const tree: Tree = {};
@@ -159,14 +159,14 @@ function readNumbers(bytes: Uint8Array): Map<number, number> {
   return numbers;
 }
 
-function readTime(bytes: Uint8Array, format: (time_ms: number) => string): string | undefined {
+function readTime(bytes: Uint8Array, format: (timeMs: number) => string): string | undefined {
   if (bytes.length === 0) return undefined;
   const numbers = readNumbers(bytes);
   const seconds = numbers.get(1) ?? 0;
   if (seconds === ZERO_TIME_SECONDS) return undefined;
-  const time_ms = seconds * 1000 + (numbers.get(2) ?? 0) / 1e6;
-  if (!(Math.abs(time_ms) <= 8.64e15)) throw new DecodeError("proto: time out of range");
-  return format(time_ms);
+  const timeMs = seconds * 1000 + (numbers.get(2) ?? 0) / 1e6;
+  if (!(Math.abs(timeMs) <= 8.64e15)) throw new DecodeError("proto: time out of range");
+  return format(timeMs);
 }
 
 function readIntOrString(bytes: Uint8Array): number | string {

@@ -4,7 +4,7 @@ import { Writer } from "@flotilla/base/protobuf/writer.ts";
 
 export type { Writer } from "@flotilla/base/protobuf/writer.ts";
 
-export const newWriter = (): Writer => new Writer((size_bytes) => new Uint8Array(size_bytes), 512);
+export const newWriter = (): Writer => new Writer((sizeBytes) => new Uint8Array(sizeBytes), 512);
 
 const VARINT = 0;
 const DOUBLE = 1;

@@ -10,7 +10,7 @@ export const EXTENDED_RESOURCE_CLAIM = "resource.kubernetes.io/extended-resource
 
 const CLASS_SUFFIX = ".deviceclass.resource.k8s.io/devices";
 /** The maximum number of devices per claim. A request for all devices counts as this many, since the actual number isn't known yet. */
-const DEVICES_MAX = 32;
+const MAX_DEVICES = 32;
 
 export const isDeviceQuota = (name: string): boolean => name.endsWith(CLASS_SUFFIX);
 
@@ -19,7 +19,7 @@ export function deviceUsage({ spec }: ResourceClaim): ResourceList {
   const each = (spec?.devices?.requests ?? []).map(({ exactly, firstAvailable = [] }) =>
     (exactly ? [exactly] : firstAvailable)
       .map(({ deviceClassName, allocationMode, count }) => {
-        const devices = allocationMode === "All" ? DEVICES_MAX : (count ?? 1);
+        const devices = allocationMode === "All" ? MAX_DEVICES : (count ?? 1);
         return { [`${deviceClassName}${CLASS_SUFFIX}`]: String(devices) };
       })
       .reduce(maxResourceLists, {}),

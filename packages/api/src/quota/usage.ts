@@ -35,14 +35,14 @@ const isDeviceClaim = ({ group, resource }: QuotaTarget): boolean => group === "
 const isDeviceResource = (name: string): boolean => isExtendedResourceName(name) || name.startsWith(DEVICE_CLASS_PREFIX);
 
 /** Returns how much the object uses of each resource in a quota. */
-export function quotaUsage(target: QuotaTarget, object: KubeObject, now_ms: number, devices: DeviceObjects): ResourceList {
+export function quotaUsage(target: QuotaTarget, object: KubeObject, nowMs: number, devices: DeviceObjects): ResourceList {
   const usage: ResourceList = { [countName(target)]: "1" };
-  if (isDeviceClaim(target)) return { ...usage, ...deviceClaimUsage(object as ResourceClaim, now_ms, devices) };
+  if (isDeviceClaim(target)) return { ...usage, ...deviceClaimUsage(object as ResourceClaim, nowMs, devices) };
   if (target.group !== "") return usage;
   if (PLAIN_COUNTS.has(target.resource)) usage[target.resource] = "1";
   switch (target.resource) {
     case "pods":
-      return { ...usage, ...podUsage(object as Pod, now_ms) };
+      return { ...usage, ...podUsage(object as Pod, nowMs) };
     case "services":
       return { ...usage, ...serviceUsage(object as Service) };
     case "persistentvolumeclaims":
@@ -78,12 +78,12 @@ function isPodResource(name: string): boolean {
 }
 
 /** Returns a pod's usage. A terminal pod, or one whose grace period has expired, counts as an object but uses nothing else. */
-function podUsage(pod: Pod, now_ms: number): ResourceList {
+function podUsage(pod: Pod, nowMs: number): ResourceList {
   const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
   const overdue =
     deletionTimestamp !== undefined &&
     deletionGracePeriodSeconds !== undefined &&
-    now_ms > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000;
+    nowMs > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000;
   if (isPodTerminal(pod) || overdue || !pod.spec) return {};
   // A pod that is being resized down is charged for its old size until the resize is actuated.
   return { pods: "1", ...computeUsage(withEffectiveContainerResources(pod)) };
@@ -103,9 +103,9 @@ export function resourcesUsage(requests: ResourceList, limits: ResourceList): Re
 }
 
 /** Devices requested as extended resources are already charged to the pod, so its claim only adds the excess. */
-function deviceClaimUsage(claim: ResourceClaim, now_ms: number, devices: DeviceObjects): ResourceList {
+function deviceClaimUsage(claim: ResourceClaim, nowMs: number, devices: DeviceObjects): ResourceList {
   const pod = podOfExtendedClaim(claim, devices);
-  const counted = pod ? podUsage(pod, now_ms) : {};
+  const counted = pod ? podUsage(pod, nowMs) : {};
   const usage = deviceUsage(claim);
   for (const [name, count] of Object.entries(extendedUsage(claim, devices))) {
     const excess = subtractQuantity(parseQuantity(count), parseQuantity(counted[name] ?? "0"));

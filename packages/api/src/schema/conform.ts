@@ -8,7 +8,7 @@
  */
 
 import { toBase64 } from "@flotilla/base";
-import { DEPTH_MAX, LIST_ITEMS_MAX, PROBLEMS_MAX, tooLarge } from "../limits.ts";
+import { MAX_DEPTH, MAX_LIST_ITEMS, MAX_PROBLEMS, tooLarge } from "../limits.ts";
 import { roundedToMilli } from "../quantity.ts";
 import { recordDisabledField, recordEmpty, recordNullBytes, recordUnsetQuantity } from "./as-sent.ts";
 import { checkScalar, MISMATCH, ScalarError } from "./scalars.ts";
@@ -27,7 +27,7 @@ export interface ConformResult {
 }
 
 /** Longer paths are truncated in messages. */
-const PATH_CHARS_MAX = 2_048;
+const MAX_PATH_CHARS = 2_048;
 
 type Tree = Record<string, unknown>;
 
@@ -60,14 +60,14 @@ class Walk implements ConformResult {
   }
 
   struct(type: StructType, tree: Tree): void {
-    if (this.path.length > DEPTH_MAX) throw new DecodeError("exceeded max depth");
+    if (this.path.length > MAX_DEPTH) throw new DecodeError("exceeded max depth");
     for (const key of Object.keys(tree)) {
       this.keys++;
       const field = type.fields.get(key);
       this.path.push(key);
       if (!field) {
         this.countKeys(tree[key]);
-        if (this.unknown.length < PROBLEMS_MAX) this.unknown.push(pathText(this.path));
+        if (this.unknown.length < MAX_PROBLEMS) this.unknown.push(pathText(this.path));
         delete tree[key];
       } else {
         const depth = this.fields.length;
@@ -113,7 +113,7 @@ class Walk implements ConformResult {
     const resets = field.json === "managedFields" && this.path.length === 2;
     if (value.length === 0 && field.omitEmpty && !field.pointer && !resets) return undefined;
     if (field.ref !== undefined) this.listItems += value.length;
-    if (this.listItems > LIST_ITEMS_MAX) throw tooLarge(`limit is ${LIST_ITEMS_MAX} objects in lists`);
+    if (this.listItems > MAX_LIST_ITEMS) throw tooLarge(`limit is ${MAX_LIST_ITEMS} objects in lists`);
     for (let index = 0; index < value.length; index++) {
       this.path.push(index);
       value[index] = value[index] === null ? emptyElement(field) : this.element(type, field, value[index]);
@@ -213,7 +213,7 @@ class Walk implements ConformResult {
   /** Counts the members of a value that the schema does not describe. */
   private countKeys(value: unknown, depth = this.path.length): void {
     // A JSON patch can nest values more deeply than its own text.
-    if (depth > DEPTH_MAX) throw new DecodeError("exceeded max depth");
+    if (depth > MAX_DEPTH) throw new DecodeError("exceeded max depth");
     if (Array.isArray(value)) for (const item of value) this.countKeys(item, depth + 1);
     else if (isObject(value)) {
       for (const key in value) {
@@ -285,9 +285,9 @@ function jsonType(value: unknown, requested: string): string {
 export function pathText(path: readonly (string | number)[]): string {
   let text = "";
   for (const part of path) {
-    const name = typeof part === "number" ? `[${part}]` : part.slice(0, PATH_CHARS_MAX + 1);
+    const name = typeof part === "number" ? `[${part}]` : part.slice(0, MAX_PATH_CHARS + 1);
     text += typeof part === "number" || text === "" ? name : `.${name}`;
-    if (text.length > PATH_CHARS_MAX) return `${text.slice(0, PATH_CHARS_MAX)}...`;
+    if (text.length > MAX_PATH_CHARS) return `${text.slice(0, MAX_PATH_CHARS)}...`;
   }
   return text;
 }

@@ -49,10 +49,10 @@ export function canonicalTime(text: string, micro: boolean): string | undefined 
   const [hours = 0, minutes = 0] = zone === "Z" ? [] : zone.slice(1).split(":").map(Number);
   if (hours > 24) throw outOfRange(text, "time zone offset hour");
   if (minutes > 60) throw outOfRange(text, "time zone offset minute");
-  const offset_minutes = (zone.startsWith("-") ? -1 : 1) * (hours * 60 + minutes);
-  const time_ms = date.getTime() + ((Number(hour) * 60 + Number(minute) - offset_minutes) * 60 + Number(second)) * 1000;
-  if (time_ms < FIRST_MS || time_ms > LAST_MS) throw outOfRange(text, "year");
-  const utc = rfc3339(time_ms);
+  const offsetMinutes = (zone.startsWith("-") ? -1 : 1) * (hours * 60 + minutes);
+  const timeMs = date.getTime() + ((Number(hour) * 60 + Number(minute) - offsetMinutes) * 60 + Number(second)) * 1000;
+  if (timeMs < FIRST_MS || timeMs > LAST_MS) throw outOfRange(text, "year");
+  const utc = rfc3339(timeMs);
   if (utc === ZERO && Number(fraction.slice(1)) === 0) return undefined;
   return micro ? `${utc.slice(0, -1)}.${fraction.slice(1)}Z` : utc;
 }

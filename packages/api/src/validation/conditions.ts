@@ -15,8 +15,8 @@ const STATUSES = ["False", "True", "Unknown"];
 const REASON = /^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/;
 const REASON_RULE =
   "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName',  or 'ReasonA,ReasonB',  or 'ReasonA:ReasonB', regex used for validation is '[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?')";
-const REASON_BYTES_MAX = 1024;
-const MESSAGE_BYTES_MAX = 32 * 1024;
+const MAX_REASON_BYTES = 1024;
+const MAX_MESSAGE_BYTES = 32 * 1024;
 
 /** Validates conditions of the type that newer kinds share (upstream: metav1.Condition). Older kinds have their own, with fewer rules. */
 export function validateConditions(conditions: readonly Condition[] | undefined, field: string, errors: FieldErrors): void {
@@ -32,7 +32,7 @@ export function validateConditions(conditions: readonly Condition[] | undefined,
     if (lastTransitionTime === undefined) errors.required(`${at}.lastTransitionTime`);
     if (reason === "") errors.required(`${at}.reason`);
     else if (!REASON.test(reason)) errors.invalid(`${at}.reason`, reason, REASON_RULE);
-    if (byteLength(reason) > REASON_BYTES_MAX) errors.tooLong(`${at}.reason`, REASON_BYTES_MAX);
-    if (byteLength(message) > MESSAGE_BYTES_MAX) errors.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
+    if (byteLength(reason) > MAX_REASON_BYTES) errors.tooLong(`${at}.reason`, MAX_REASON_BYTES);
+    if (byteLength(message) > MAX_MESSAGE_BYTES) errors.tooLong(`${at}.message`, MAX_MESSAGE_BYTES);
   }
 }

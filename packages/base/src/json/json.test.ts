@@ -4,8 +4,8 @@ import fc from "fast-check";
 import { normalizeInt64 } from "./int64.ts";
 import { hasLongNumber, readJson } from "./read.ts";
 
-const INT64_MAX = 2n ** 63n - 1n;
-const INT64_MIN = -(2n ** 63n);
+const MAX_INT64 = 2n ** 63n - 1n;
+const MIN_INT64 = -(2n ** 63n);
 
 /** JSON number formats, with the parsed value and the text that Kubernetes returns. */
 const NUMBERS: [text: string, value: number | bigint, written: string][] = [
@@ -13,8 +13,8 @@ const NUMBERS: [text: string, value: number | bigint, written: string][] = [
   ["9007199254740992", 9007199254740992n, "9007199254740992"],
   ["9007199254740993", 9007199254740993n, "9007199254740993"],
   ["-9007199254740993", -9007199254740993n, "-9007199254740993"],
-  ["9223372036854775807", INT64_MAX, "9223372036854775807"],
-  ["-9223372036854775808", INT64_MIN, "-9223372036854775808"],
+  ["9223372036854775807", MAX_INT64, "9223372036854775807"],
+  ["-9223372036854775808", MIN_INT64, "-9223372036854775808"],
   ["9223372036854775808", 2 ** 63, "9223372036854776000"],
   ["12345678901234567890123", 1.2345678901234568e22, "1.2345678901234568e+22"],
   ["9007199254740993.0", 9007199254740992, "9007199254740992"],
@@ -45,8 +45,8 @@ test("only texts with long numbers are read by the exact reader", () => {
 /** Like fast-check's unit "binary", which needs over a second to list all characters. */
 const anyCharacter = fc.integer({ min: 0, max: 0x10ffff }).map((code) => String.fromCodePoint(code));
 const scalar = fc.oneof(
-  fc.bigInt({ min: INT64_MIN, max: INT64_MAX }).map(normalizeInt64),
-  fc.constantFrom(INT64_MAX, INT64_MIN, 0, 1.5, 1e300),
+  fc.bigInt({ min: MIN_INT64, max: MAX_INT64 }).map(normalizeInt64),
+  fc.constantFrom(MAX_INT64, MIN_INT64, 0, 1.5, 1e300),
   fc.double({ noNaN: true, noDefaultInfinity: true }).filter((value) => !Number.isInteger(value)),
   fc.string({ unit: anyCharacter }),
   fc.constantFrom('\\"', "\\", "12345678901234567", "[{,:", true, false, null),
@@ -59,8 +59,8 @@ const { value: json } = fc.letrec((tie) => ({
 test("any JSON value round-trips, with and without whitespace", () => {
   fc.assert(
     fc.property(json, fc.constantFrom(undefined, 1, "\t"), (value, indent) => {
-      const text = JSON.stringify([INT64_MAX, value], null, indent);
-      assert.deepEqual(readJson(text), [INT64_MAX, value]);
+      const text = JSON.stringify([MAX_INT64, value], null, indent);
+      assert.deepEqual(readJson(text), [MAX_INT64, value]);
       assert.equal(JSON.stringify(readJson(text), null, indent), text);
     }),
   );

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { Reader, WireError } from "./reader.ts";
 import { Writer } from "./writer.ts";
 
-const allocators: Record<string, (size_bytes: number) => Uint8Array> = {
-  "Node's Buffer": (size_bytes) => Buffer.allocUnsafe(size_bytes),
-  "a plain array": (size_bytes) => new Uint8Array(size_bytes),
+const allocators: Record<string, (sizeBytes: number) => Uint8Array> = {
+  "Node's Buffer": (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
+  "a plain array": (sizeBytes) => new Uint8Array(sizeBytes),
 };
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 
@@ -67,13 +67,13 @@ for (const [name, allocate] of Object.entries(allocators)) {
 }
 
 test("zero-valued fields are omitted", () => {
-  const w = new Writer((size_bytes) => new Uint8Array(size_bytes));
+  const w = new Writer((sizeBytes) => new Uint8Array(sizeBytes));
   w.int(0x08, 0).bool(0x10, false).id(0x18, "0").bytes(0x22, new Uint8Array()).text(0x2a, "").latin1(0x32, "");
   assert.equal(w.length, 0);
 });
 
 test("unsigned numbers beyond 2^63 keep their value", () => {
-  const w = new Writer((size_bytes) => new Uint8Array(size_bytes)).decimal("18446744073709551615");
+  const w = new Writer((sizeBytes) => new Uint8Array(sizeBytes)).decimal("18446744073709551615");
   assert.equal(new Reader(w.finish()).uid(), "18446744073709551615");
   assert.equal(new Reader(w.finish()).id(), "-1");
 });

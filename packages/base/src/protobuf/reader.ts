@@ -10,8 +10,8 @@ type Bytes = Uint8Array & { utf8Slice?(from: number, to: number): string; latin1
 
 const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
 /** An integer takes at most ten bytes. A number can hold the value of up to seven bytes exactly. */
-const VARINT_BYTES_MAX = 10;
-const EXACT_BYTES_MAX = 7;
+const MAX_VARINT_BYTES = 10;
+const MAX_EXACT_BYTES = 7;
 
 /**
  * Reads the fields of a protobuf message in order; every read is checked against the message's end.
@@ -48,13 +48,13 @@ export class Reader<B extends Uint8Array = Uint8Array> {
   int(): number {
     let result = 0;
     let scale = 1;
-    for (let i = 0; i < EXACT_BYTES_MAX; i++) {
+    for (let i = 0; i < MAX_EXACT_BYTES; i++) {
       const byte = this.byte();
       result += (byte & 127) * scale;
       if (byte < 128) return result;
       scale *= 128;
     }
-    this.at -= EXACT_BYTES_MAX;
+    this.at -= MAX_EXACT_BYTES;
     return Number(BigInt.asIntN(64, this.big()));
   }
 
@@ -123,7 +123,7 @@ export class Reader<B extends Uint8Array = Uint8Array> {
   skip(tag: number): void {
     switch (tag & 7) {
       case 0:
-        for (let i = 0; i < VARINT_BYTES_MAX; i++) if (this.byte() < 128) return;
+        for (let i = 0; i < MAX_VARINT_BYTES; i++) if (this.byte() < 128) return;
         throw new WireError("proto: integer overflow");
       case 1:
         return this.advance(8);
@@ -158,7 +158,7 @@ export class Reader<B extends Uint8Array = Uint8Array> {
   /** Collects the bits in three small numbers, since each operation with a bigint allocates memory. */
   private big(): bigint {
     const parts: [number, number, number] = [0, 0, 0];
-    for (let i = 0; i < VARINT_BYTES_MAX; i++) {
+    for (let i = 0; i < MAX_VARINT_BYTES; i++) {
       const byte = this.byte();
       parts[i >> 2]! |= (byte & 127) << (7 * (i & 3));
       if (byte < 128) return BigInt(parts[0]) | (BigInt(parts[1]) << 28n) | (BigInt(parts[2]) << 56n);

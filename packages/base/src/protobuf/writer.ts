@@ -1,10 +1,10 @@
 const ENCODER = new TextEncoder();
 /** UTF-8 takes at most three bytes for each UTF-16 unit. */
-const UNIT_BYTES_MAX = 3;
+const MAX_UNIT_BYTES = 3;
 /** Strings up to this length are written faster without the encoder, if they are ASCII. */
-const SHORT_UNITS_MAX = 64;
-const VARINT_BYTES_MAX = 10;
-const UINT31_MAX = 0x7fffffff;
+const MAX_SHORT_UNITS = 64;
+const MAX_VARINT_BYTES = 10;
+const MAX_UINT31 = 0x7fffffff;
 
 /** Returns how many bytes the length of a message takes. */
 function lengthBytes(size: number): number {
@@ -19,20 +19,20 @@ function lengthBytes(size: number): number {
  * their value, and nothing else: `writer.varint(0x0a).string("")`.
  */
 export class Writer<B extends Uint8Array = Uint8Array> {
-  private readonly allocate: (size_bytes: number) => B;
+  private readonly allocate: (sizeBytes: number) => B;
   private buffer: B;
   private at: number;
   private readonly start: number;
 
   /**
-   * @param reserve_bytes how many bytes to leave free for the caller in front of the message
+   * @param reserveBytes how many bytes to leave free for the caller in front of the message
    * @param memory a buffer to write into. If it becomes too small, a new one is allocated
    */
-  constructor(allocate: (size_bytes: number) => B, size_bytes = 256, reserve_bytes = 0, memory?: B) {
+  constructor(allocate: (sizeBytes: number) => B, sizeBytes = 256, reserveBytes = 0, memory?: B) {
     this.allocate = allocate;
-    this.buffer = memory ?? allocate(Math.max(size_bytes, reserve_bytes + 32));
-    this.at = reserve_bytes;
-    this.start = reserve_bytes;
+    this.buffer = memory ?? allocate(Math.max(sizeBytes, reserveBytes + 32));
+    this.at = reserveBytes;
+    this.start = reserveBytes;
   }
 
   get length(): number {
@@ -77,35 +77,35 @@ export class Writer<B extends Uint8Array = Uint8Array> {
 
   /**
    * Writes an embedded message, whose fields `body` writes. It is written even if it is empty.
-   * @param expected_bytes about how long the message will be. A good guess for a long message saves moving its content
+   * @param expectedBytes about how long the message will be. A good guess for a long message saves moving its content
    */
-  message(tag: number, body: () => void, expected_bytes = 0): this {
-    const prefix_bytes = lengthBytes(expected_bytes);
-    const start = this.begin(tag, prefix_bytes);
+  message(tag: number, body: () => void, expectedBytes = 0): this {
+    const prefixBytes = lengthBytes(expectedBytes);
+    const start = this.begin(tag, prefixBytes);
     body();
-    return this.end(start, prefix_bytes);
+    return this.end(start, prefixBytes);
   }
 
   /**
    * Begins an embedded message. All further fields belong to it until `end` is called with the returned offset.
-   * @param prefix_bytes how many bytes to reserve for the length prefix. `end` must get the same value
+   * @param prefixBytes how many bytes to reserve for the length prefix. `end` must get the same value
    */
-  begin(tag: number, prefix_bytes = 1): number {
-    this.varint(tag).grow(prefix_bytes);
-    this.at += prefix_bytes;
+  begin(tag: number, prefixBytes = 1): number {
+    this.varint(tag).grow(prefixBytes);
+    this.at += prefixBytes;
     return this.at;
   }
 
-  end(start: number, prefix_bytes = 1): this {
+  end(start: number, prefixBytes = 1): this {
     const size = this.at - start;
     // If the length needs more or fewer bytes than were reserved, the content is moved.
-    const more = lengthBytes(size) - prefix_bytes;
+    const more = lengthBytes(size) - prefixBytes;
     if (more !== 0) {
       if (more > 0) this.grow(more);
       this.buffer.copyWithin(start + more, start, this.at);
     }
     const end = this.at + more;
-    this.at = start - prefix_bytes;
+    this.at = start - prefixBytes;
     this.put(size);
     this.at = end;
     return this;
@@ -113,13 +113,13 @@ export class Writer<B extends Uint8Array = Uint8Array> {
 
   /** Writes an integer. Negative ones take ten bytes. */
   varint(value: number | bigint): this {
-    this.grow(VARINT_BYTES_MAX);
+    this.grow(MAX_VARINT_BYTES);
     return value < 0 || typeof value === "bigint" ? this.big(BigInt(value)) : this.put(value);
   }
 
   /** Writes a 64-bit integer that is given in decimal. */
   decimal(value: string): this {
-    return value.length < 16 && value[0] !== "-" ? this.varint(Number(value)) : this.grow(VARINT_BYTES_MAX).big(BigInt(value));
+    return value.length < 16 && value[0] !== "-" ? this.varint(Number(value)) : this.grow(MAX_VARINT_BYTES).big(BigInt(value));
   }
 
   double(value: number): this {
@@ -134,8 +134,8 @@ export class Writer<B extends Uint8Array = Uint8Array> {
     this.grow(1);
     const start = ++this.at;
     const { length } = value;
-    this.grow(length * UNIT_BYTES_MAX);
-    if (length > SHORT_UNITS_MAX || !this.ascii(value)) this.at = start + ENCODER.encodeInto(value, this.buffer.subarray(start)).written;
+    this.grow(length * MAX_UNIT_BYTES);
+    if (length > MAX_SHORT_UNITS || !this.ascii(value)) this.at = start + ENCODER.encodeInto(value, this.buffer.subarray(start)).written;
     return this.end(start);
   }
 
@@ -164,7 +164,7 @@ export class Writer<B extends Uint8Array = Uint8Array> {
   /** Writes a non-negative varint. The caller must have reserved the capacity. */
   private put(value: number): this {
     let rest = value;
-    for (; rest > UINT31_MAX; rest = Math.floor(rest / 128)) this.buffer[this.at++] = (rest % 128) | 128;
+    for (; rest > MAX_UINT31; rest = Math.floor(rest / 128)) this.buffer[this.at++] = (rest % 128) | 128;
     for (; rest > 127; rest >>>= 7) this.buffer[this.at++] = (rest & 127) | 128;
     this.buffer[this.at++] = rest;
     return this;
@@ -177,9 +177,9 @@ export class Writer<B extends Uint8Array = Uint8Array> {
     return this;
   }
 
-  private grow(more_bytes: number): this {
-    if (this.at + more_bytes <= this.buffer.length) return this;
-    const bigger = this.allocate(Math.max(this.buffer.length * 2, this.at + more_bytes));
+  private grow(moreBytes: number): this {
+    if (this.at + moreBytes <= this.buffer.length) return this;
+    const bigger = this.allocate(Math.max(this.buffer.length * 2, this.at + moreBytes));
     bigger.set(this.buffer.subarray(0, this.at));
     this.buffer = bigger;
     return this;

@@ -66,6 +66,6 @@ function joined(name: string, [a, b]: readonly Estimate[]): Estimate["entries"] 
  */
 export function elementOf({ declared, type }: Estimate): { type: CelType | undefined; max: number | undefined } {
   const of = declared && inner(declared);
-  const max = of && "size_max" in of ? of.size_max : undefined;
+  const max = of && "maxSize" in of ? of.maxSize : undefined;
   return { type: type.kind === "list" ? type.element : undefined, max };
 }

@@ -5,7 +5,7 @@
  * value, because most costs grow with sizes: `x in list` reads the whole list, and `list.all(x, p)` evaluates p for each element.
  * A size comes from the first of these sources that knows it:
  * 1. The expression: a literal has a known length, and `a + b` is as long as both together.
- * 2. The declaration: a type may have a `size_max` (a schema's maxLength, maxItems or maxProperties, or what fits into one
+ * 2. The declaration: a type may have a `maxSize` (a schema's maxLength, maxItems or maxProperties, or what fits into one
  *    request). To find it, the estimator follows the path from a variable: self → self.items → an item → its name.
  * 3. Otherwise the size is MAX, and every cost that grows with it exceeds all budgets.
  *
@@ -224,7 +224,7 @@ export const sizeOf = ({ declared, type, size }: Local): Size =>
   declared ? upTo(declaredMax(declared)) : isScalar(type) ? ONE : (size ?? UNKNOWN);
 
 /** Returns the greatest size of a type's values, or 0 if the type has no limit. */
-const declaredMax = (type: CelType): number => ("size_max" in type ? (type.size_max ?? 0) : 0);
+const declaredMax = (type: CelType): number => ("maxSize" in type ? (type.maxSize ?? 0) : 0);
 
 /** Returns the type of a list's elements or a map's values, or null for other types. */
 export function inner(type: CelType): CelType | null {

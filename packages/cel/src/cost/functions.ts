@@ -8,9 +8,9 @@ import { addSizes, exactly, MAX, multiplySizes, ONE, plus, type Size, scaled, TR
 /** The cost of one authorization check, which looks through roles and bindings. One expression can afford two of them. */
 const CHECK_COST = 350_000;
 /** The longest IP address in bytes. */
-const ADDRESS_MAX = 16;
+const MAX_ADDRESS = 16;
 /** The length of the longest regular expression that a named format uses. */
-const FORMAT_PATTERN_MAX = 128;
+const MAX_FORMAT_PATTERN = 128;
 
 type Overload = Parameters<CallEstimator>[1];
 
@@ -118,7 +118,7 @@ const quotes = taking(1, ([text]) => ({
 /** For functions that compare two addresses. An argument that is a string has to be parsed first. */
 const containsAddress = (more: number): CallEstimator =>
   taking(2, (args, { parameters }) => ({
-    cost: plus(scaled(2 * ADDRESS_MAX, TRAVERSAL) + more, isNamed(parameters[1], "string") ? textCost(args[1]) : 0),
+    cost: plus(scaled(2 * MAX_ADDRESS, TRAVERSAL) + more, isNamed(parameters[1], "string") ? textCost(args[1]) : 0),
   }));
 
 /** string(bytes) and bytes(string) read their whole argument. A character takes up to four bytes. */
@@ -169,8 +169,8 @@ export const FUNCTIONS: ReadonlyMap<string, CallEstimator> = new Map<string, Cal
   ["ip", taking(1, (args, overload) => (typeText(args[0].type) === "string" ? reads(args, overload) : { cost: 1 }))],
   ["ip.isCanonical", taking(1, ([text]) => ({ cost: textCost(text, 2 * TRAVERSAL) }))],
   ["containsIP", containsAddress(0)],
-  ["containsCIDR", containsAddress(scaled(ADDRESS_MAX, TRAVERSAL) + 1)],
-  ["validate", taking(2, ([, text]) => ({ cost: times(textCost(text), FORMAT_PATTERN_MAX / 4) }))],
+  ["containsCIDR", containsAddress(scaled(MAX_ADDRESS, TRAVERSAL) + 1)],
+  ["validate", taking(2, ([, text]) => ({ cost: times(textCost(text), MAX_FORMAT_PATTERN / 4) }))],
   ["check", () => ({ cost: CHECK_COST })],
   ["size", () => ({ cost: 1, size: ONE })],
 ]);

@@ -5,7 +5,7 @@ import { Duration, ListValue, MapValue, Timestamp, TypeValue, typeNameOf, Uint, 
 import { doubleText } from "./conversions.ts";
 
 const CLAUSE = /%(?:%|(?:\.(\d+))?(.))|%/gs;
-const PRECISION_MAX = 100;
+const MAX_PRECISION = 100;
 
 const INTEGERS = ["int", "uint"];
 const TIMES = ["google.protobuf.Timestamp", "google.protobuf.Duration"];
@@ -79,7 +79,7 @@ export function format(text: string, args: ListValue): string {
     const isSpecial = value === "NaN" || value === "Infinity" || value === "-Infinity";
     const problem = typeProblem(verb, value instanceof MapValue ? "map" : typeNameOf(value), isSpecial);
     if (problem) throw new EvaluationError(problem);
-    return VERBS[verb].write(value, precision === undefined ? undefined : Math.min(Number(precision), PRECISION_MAX));
+    return VERBS[verb].write(value, precision === undefined ? undefined : Math.min(Number(precision), MAX_PRECISION));
   });
 }
 

@@ -2,7 +2,7 @@
 import { zip } from "@flotilla/base";
 import { compare, equal } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
-import { CALL_COST_MAX, Evaluation } from "../evaluation.ts";
+import { Evaluation, MAX_CALL_COST } from "../evaluation.ts";
 import { fn, type Library, method, type Overload } from "../functions.ts";
 import { ArrayList, ListValue, typeNameOf, type Value } from "../values.ts";
 
@@ -48,7 +48,7 @@ function distinct(list: ListValue, evaluation: Evaluation): ListValue {
   const items = [...list];
   chargeComparisons(evaluation, items);
   // The charge above assumes small elements. This second limit ends the work if they are large.
-  const large = new Evaluation([], CALL_COST_MAX);
+  const large = new Evaluation([], MAX_CALL_COST);
   const kept: Value[] = [];
   for (const item of items) if (!kept.some((other) => equal(item, other, large))) kept.push(item);
   return new ArrayList(kept);
@@ -67,7 +67,7 @@ export function sortedBy(items: readonly Value[], keys: readonly Value[], evalua
 
 function range(count: bigint, evaluation: Evaluation): ListValue {
   // No budget allows a longer list, so it isn't created at all.
-  const size = Number(count > BigInt(CALL_COST_MAX) ? CALL_COST_MAX : count);
+  const size = Number(count > BigInt(MAX_CALL_COST) ? MAX_CALL_COST : count);
   evaluation.charge(LIST_COST + Math.max(size, 0));
   return new ArrayList(Array.from({ length: Math.max(size, 0) }, (_, index) => BigInt(index)));
 }

@@ -4,17 +4,17 @@ import type { Evaluation } from "../evaluation.ts";
 import { fn, type Library, method, type Overload } from "../functions.ts";
 import { ArrayList, ConstantList, Duration, type ListValue, type MapValue, Timestamp, Uint, type Value } from "../values.ts";
 
-const INT_MIN = -(2n ** 63n);
-const INT_MAX = 2n ** 63n - 1n;
-const UINT_MAX = 2n ** 64n - 1n;
+const MIN_INT = -(2n ** 63n);
+const MAX_INT = 2n ** 63n - 1n;
+const MAX_UINT = 2n ** 64n - 1n;
 
 export function int(value: bigint): bigint {
-  if (value < INT_MIN || value > INT_MAX) throw new EvaluationError("integer overflow");
+  if (value < MIN_INT || value > MAX_INT) throw new EvaluationError("integer overflow");
   return value;
 }
 
 export function uint(value: bigint): Uint {
-  if (value < 0n || value > UINT_MAX) throw new EvaluationError("unsigned integer overflow");
+  if (value < 0n || value > MAX_UINT) throw new EvaluationError("unsigned integer overflow");
   return new Uint(value);
 }
 

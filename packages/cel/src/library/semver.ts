@@ -9,7 +9,7 @@ import { Opaque } from "../values.ts";
 
 const NAME = "kubernetes.Semver";
 const PARTS = ["Major", "Minor", "Patch"] as const;
-const UINT64_MAX = 2n ** 64n - 1n;
+const MAX_UINT64 = 2n ** 64n - 1n;
 
 interface Version {
   /** The major, minor and patch number. */
@@ -37,7 +37,7 @@ function numberOf(text: string, part: string): bigint {
   if (!/^\d+$/.test(text)) throw invalid(`Invalid character(s) found in ${part.toLowerCase()} number ${quoted(text)}`);
   if (/^0\d/.test(text)) throw invalid(`${part} number must not contain leading zeroes ${quoted(text)}`);
   const value = BigInt(text);
-  if (value > UINT64_MAX) throw invalid(`strconv.ParseUint: parsing ${quoted(text)}: value out of range`);
+  if (value > MAX_UINT64) throw invalid(`strconv.ParseUint: parsing ${quoted(text)}: value out of range`);
   return value;
 }
 

@@ -10,16 +10,16 @@ const ZONE_LOOKUP_CHARS = 20_000;
 /** Returns a Date whose UTC fields show the local time in this zone. */
 function localDate(time: Timestamp, zone: string): Date {
   const rest = time.nanos % MILLI;
-  const utc_ms = Number((time.nanos - (rest < 0n ? rest + MILLI : rest)) / MILLI);
-  return new Date(utc_ms + offset_ms(zone, utc_ms));
+  const utcMs = Number((time.nanos - (rest < 0n ? rest + MILLI : rest)) / MILLI);
+  return new Date(utcMs + offsetMs(zone, utcMs));
 }
 
-function offset_ms(zone: string, utc_ms: number): number {
+function offsetMs(zone: string, utcMs: number): number {
   if (zone === "" || zone === "UTC") return 0;
   const fixed = /^([+-]?)(\d\d):(\d\d)$/.exec(zone);
   if (fixed) return (fixed[1] === "-" ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3])) * 60_000;
   try {
-    const parts = new Intl.DateTimeFormat("en-US", { timeZone: zone, timeZoneName: "longOffset" }).formatToParts(new Date(utc_ms));
+    const parts = new Intl.DateTimeFormat("en-US", { timeZone: zone, timeZoneName: "longOffset" }).formatToParts(new Date(utcMs));
     const zoneName = parts.find(({ type }) => type === "timeZoneName");
     const named = zoneName && /GMT([+-])(\d\d):(\d\d)/.exec(zoneName.value);
     return named ? (named[1] === "-" ? -1 : 1) * (Number(named[2]) * 60 + Number(named[3])) * 60_000 : 0;

@@ -28,9 +28,9 @@ export function createAuthFilter(
 ): AuthFilter {
   const authenticate = createAuthenticator(clock, authentication, {
     anonymous: true,
-    webhook: { enabled: true, cacheTTL_ms: TTL_MS },
+    webhook: { enabled: true, cacheTTLMs: TTL_MS },
   });
-  const authorize = createAuthorizer(clock, authorization, { mode: "Webhook", authorizedTTL_ms: TTL_MS, unauthorizedTTL_ms: TTL_MS });
+  const authorize = createAuthorizer(clock, authorization, { mode: "Webhook", authorizedTTLMs: TTL_MS, unauthorizedTTLMs: TTL_MS });
   const failed = (error: Error) => {
     log.warn("delegated authentication or authorization failed", { error: error.message });
     return undefined;

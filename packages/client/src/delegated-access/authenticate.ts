@@ -10,7 +10,7 @@ export interface AuthenticationConfig {
   /** Whether requests without certificate and token count as the user system:anonymous. Otherwise they are unauthenticated. */
   anonymous: boolean;
   /** Whether bearer tokens are checked with the API server (TokenReview), and how long its responses are cached. */
-  webhook: { enabled: boolean; cacheTTL_ms: number };
+  webhook: { enabled: boolean; cacheTTLMs: number };
 }
 
 export interface User {
@@ -32,7 +32,7 @@ export function createAuthenticator(
   client: ApiClient | undefined,
   config: AuthenticationConfig,
 ): (request: IncomingMessage) => Promise<User | undefined> {
-  const reviews = new ResponseCache<User | undefined>(clock, () => config.webhook.cacheTTL_ms);
+  const reviews = new ResponseCache<User | undefined>(clock, () => config.webhook.cacheTTLMs);
   const review = async (client: ApiClient, token: string): Promise<User | undefined> => {
     const request = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } } as TokenReview;
     const { status } = await client.create(TokenReviews, request);

@@ -10,8 +10,8 @@ const ADMINISTRATORS = "system:masters";
 export interface AuthorizationConfig {
   /** With "Webhook", the API server decides (SubjectAccessReview). */
   mode: "AlwaysAllow" | "Webhook";
-  authorizedTTL_ms: number;
-  unauthorizedTTL_ms: number;
+  authorizedTTLMs: number;
+  unauthorizedTTLMs: number;
 }
 
 /** The action that a user wants to perform, as in a SubjectAccessReview. */
@@ -26,7 +26,7 @@ export function createAuthorizer(
   client: ApiClient | undefined,
   config: AuthorizationConfig,
 ): (user: User, attributes: Attributes) => Promise<boolean> {
-  const reviews = new ResponseCache<boolean>(clock, (allowed) => (allowed ? config.authorizedTTL_ms : config.unauthorizedTTL_ms));
+  const reviews = new ResponseCache<boolean>(clock, (allowed) => (allowed ? config.authorizedTTLMs : config.unauthorizedTTLMs));
   const review = async (client: ApiClient, { name, uid, groups, extra }: User, attributes: Attributes): Promise<boolean> => {
     const spec = { user: name, uid, groups, extra, ...attributes };
     const request = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec } as SubjectAccessReview;

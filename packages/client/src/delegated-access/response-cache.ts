@@ -1,28 +1,28 @@
 import type { Clock } from "@flotilla/base";
 
-const ENTRIES_MAX = 10_000;
+const MAX_ENTRIES = 10_000;
 
 /** Caches API server responses, each with its own TTL. Concurrent requests with the same key share one call. */
 export class ResponseCache<T> {
   private readonly clock: Clock;
-  private readonly ttl_ms: (response: T) => number;
-  private readonly responses = new Map<string, { response: Promise<T>; until_ms: number }>();
+  private readonly ttlMs: (response: T) => number;
+  private readonly responses = new Map<string, { response: Promise<T>; untilMs: number }>();
 
-  constructor(clock: Clock, ttl_ms: (response: T) => number) {
+  constructor(clock: Clock, ttlMs: (response: T) => number) {
     this.clock = clock;
-    this.ttl_ms = ttl_ms;
+    this.ttlMs = ttlMs;
   }
 
   /** A failed request is not cached, so the next one is sent again. */
   get(key: string, load: () => Promise<T>): Promise<T> {
     const known = this.responses.get(key);
-    if (known && known.until_ms > this.clock.monotonic()) return known.response;
-    if (this.responses.size >= ENTRIES_MAX) this.responses.clear();
-    const entry = { response: load(), until_ms: Number.POSITIVE_INFINITY };
+    if (known && known.untilMs > this.clock.monotonic()) return known.response;
+    if (this.responses.size >= MAX_ENTRIES) this.responses.clear();
+    const entry = { response: load(), untilMs: Number.POSITIVE_INFINITY };
     this.responses.set(key, entry);
     entry.response.then(
       (response) => {
-        entry.until_ms = this.clock.monotonic() + this.ttl_ms(response);
+        entry.untilMs = this.clock.monotonic() + this.ttlMs(response);
       },
       () => this.responses.delete(key),
     );

@@ -21,8 +21,8 @@ export interface Report {
 }
 
 /** Cache sizes and rates of client-go (tools/record). */
-const KEYS_MAX = 4_096;
-const SIMILAR_MAX = 10;
+const MAX_KEYS = 4_096;
+const MAX_SIMILAR = 10;
 const SIMILAR_WINDOW_MS = 600_000;
 const BURST = 25;
 const REFILL_MS = 300_000;
@@ -37,23 +37,23 @@ export const COMBINED = "(combined from similar events): ";
  *   counted separately, so that a failing probe doesn't hide that its container was stopped.
  */
 export class EventCorrelator {
-  private readonly known = new Lru<KnownEvent>(KEYS_MAX);
-  private readonly similar = new Lru<{ messages: Set<string>; last_ms: number }>(KEYS_MAX);
-  private readonly buckets = new Lru<{ tokens: number; at_ms: number }>(KEYS_MAX);
+  private readonly known = new Lru<KnownEvent>(MAX_KEYS);
+  private readonly similar = new Lru<{ messages: Set<string>; lastMs: number }>(MAX_KEYS);
+  private readonly buckets = new Lru<{ tokens: number; atMs: number }>(MAX_KEYS);
 
   /** Whether a report is within the rate limit. Only those that are get passed to `correlate`. */
-  allow({ object, type }: Report, now_ms: number): boolean {
+  allow({ object, type }: Report, nowMs: number): boolean {
     const key = `${object}\n${type}`;
-    const bucket = this.buckets.get(key) ?? { tokens: BURST, at_ms: now_ms };
-    const tokens = Math.min(BURST, bucket.tokens + (now_ms - bucket.at_ms) / REFILL_MS);
+    const bucket = this.buckets.get(key) ?? { tokens: BURST, atMs: nowMs };
+    const tokens = Math.min(BURST, bucket.tokens + (nowMs - bucket.atMs) / REFILL_MS);
     const allowed = tokens >= 1;
-    this.buckets.set(key, { tokens: allowed ? tokens - 1 : tokens, at_ms: now_ms });
+    this.buckets.set(key, { tokens: allowed ? tokens - 1 : tokens, atMs: nowMs });
     return allowed;
   }
 
-  correlate(report: Report, now_ms: number): Correlation {
+  correlate(report: Report, nowMs: number): Correlation {
     const group = [report.object, report.type, report.reason].join("\n");
-    const isAggregated = this.shouldAggregate(group, report.message, now_ms);
+    const isAggregated = this.shouldAggregate(group, report.message, nowMs);
     const key = isAggregated ? group : `${group}\n${report.message}`;
     const message = isAggregated ? `${COMBINED}${report.message}` : report.message;
     const known = this.known.get(key);
@@ -69,14 +69,14 @@ export class EventCorrelator {
     this.known.delete(key);
   }
 
-  private shouldAggregate(group: string, message: string, now_ms: number): boolean {
+  private shouldAggregate(group: string, message: string, nowMs: number): boolean {
     const before = this.similar.get(group);
-    const fresh = !before || now_ms - before.last_ms > SIMILAR_WINDOW_MS;
-    const entry = fresh ? { messages: new Set<string>(), last_ms: now_ms } : before;
-    entry.last_ms = now_ms;
-    if (entry.messages.size <= SIMILAR_MAX) entry.messages.add(message);
+    const fresh = !before || nowMs - before.lastMs > SIMILAR_WINDOW_MS;
+    const entry = fresh ? { messages: new Set<string>(), lastMs: nowMs } : before;
+    entry.lastMs = nowMs;
+    if (entry.messages.size <= MAX_SIMILAR) entry.messages.add(message);
     this.similar.set(group, entry);
-    return entry.messages.size >= SIMILAR_MAX;
+    return entry.messages.size >= MAX_SIMILAR;
   }
 }
 

@@ -42,18 +42,18 @@ export interface EventRecorder {
   flush(): Promise<void>;
 }
 
-const QUEUE_MAX = 1_000;
+const MAX_QUEUE = 1_000;
 /** Maximum number of concurrent writes. It is above the scheduler's limit for binds, so that their events keep up. */
-const BATCH_MAX = 96;
-const ATTEMPTS_MAX = 12;
+const MAX_BATCH = 96;
+const MAX_ATTEMPTS = 12;
 const RETRY_MS = 1_000;
-const MESSAGE_CHARS_MAX = 1_024;
-const NOTE_BYTES_MAX = 1_024;
+const MAX_MESSAGE_CHARS = 1_024;
+const MAX_NOTE_BYTES = 1_024;
 const ELLIPSIS = " ...";
 
 interface Pending extends Report {
   reference: ObjectReference;
-  at_ms: number;
+  atMs: number;
   details: EventDetails | undefined;
 }
 
@@ -89,8 +89,8 @@ export function createEventRecorder(
   };
 
   const send = async (pending: Pending) => {
-    const found = correlator.correlate(pending, pending.at_ms);
-    for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+    const found = correlator.correlate(pending, pending.atMs);
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       try {
         const known = found.kind === "again" ? found.known : undefined;
         const written = known ? await incrementCount(known, pending) : undefined;
@@ -115,7 +115,7 @@ export function createEventRecorder(
   const incrementCount = async (known: KnownEvent, pending: Pending): Promise<Stored<Event> | undefined> => {
     const fullMessage = known.isCombined ? `${COMBINED}${pending.message}` : pending.message;
     const message = pending.details ? noteOf(fullMessage) : fullMessage;
-    const body = { count: known.count + 1, lastTimestamp: rfc3339(pending.at_ms), message };
+    const body = { count: known.count + 1, lastTimestamp: rfc3339(pending.atMs), message };
     try {
       return await client.patch(Events, known.name, { type: "strategic", body }, { namespace: known.namespace });
     } catch (error) {
@@ -124,10 +124,10 @@ export function createEventRecorder(
     }
   };
 
-  const newEvent = ({ reference, type, reason, message, at_ms, details }: Pending): Event => {
+  const newEvent = ({ reference, type, reason, message, atMs, details }: Pending): Event => {
     const namespace = reference.namespace || "default";
     // Upstream derives the name from nanoseconds. We only have milliseconds, so a serial number makes the name unique.
-    const suffix = (BigInt(Math.floor(at_ms)) * 1_000_000n + BigInt(nextSerial(clock) % 1_000_000)).toString(16);
+    const suffix = (BigInt(Math.floor(atMs)) * 1_000_000n + BigInt(nextSerial(clock) % 1_000_000)).toString(16);
     const event: Event & { message: string } = {
       metadata: { name: `${reference.name}.${suffix}`, namespace },
       involvedObject: reference,
@@ -136,21 +136,21 @@ export function createEventRecorder(
       message,
       source,
       count: 1,
-      firstTimestamp: rfc3339(at_ms),
-      lastTimestamp: rfc3339(at_ms),
+      firstTimestamp: rfc3339(atMs),
+      lastTimestamp: rfc3339(atMs),
       reportingComponent: source.component,
       reportingInstance: source.host ?? "",
     };
-    return details ? withDetails(event, details, instance ?? source.component, at_ms) : event;
+    return details ? withDetails(event, details, instance ?? source.component, atMs) : event;
   };
 
   return {
     event(object, type, reason, message, details) {
-      const kept = details ? noteOf(message) : message.slice(0, MESSAGE_CHARS_MAX);
+      const kept = details ? noteOf(message) : message.slice(0, MAX_MESSAGE_CHARS);
       const reference = referenceTo(object);
-      const pending = { reference, object: referenceKey(reference), type, reason, message: kept, at_ms: clock.now(), details };
-      if (!correlator.allow(pending, pending.at_ms)) return;
-      if (queue.length >= QUEUE_MAX) return log.warn("event queue full, dropped", { reason });
+      const pending = { reference, object: referenceKey(reference), type, reason, message: kept, atMs: clock.now(), details };
+      if (!correlator.allow(pending, pending.atMs)) return;
+      if (queue.length >= MAX_QUEUE) return log.warn("event queue full, dropped", { reason });
       queue.push(pending);
       // The queue has the events of all objects, so sending them is not part of the caller's trace.
       sending ??= Promise.resolve().then(() => (deps.tracer ? deps.tracer.activate(undefined, drain) : drain()));
@@ -164,7 +164,7 @@ function takeBatch(queue: Pending[]): Pending[] {
   const objects = new Set<string>();
   for (const { reference } of queue) {
     const object = `${reference.kind}/${reference.namespace}/${reference.name}`;
-    if (objects.has(object) || objects.size === BATCH_MAX) break;
+    if (objects.has(object) || objects.size === MAX_BATCH) break;
     objects.add(object);
   }
   return queue.splice(0, objects.size);
@@ -178,16 +178,16 @@ function withDetails(
   event: Event & { message: string },
   { action, related }: EventDetails,
   reportingInstance: string,
-  at_ms: number,
+  atMs: number,
 ): Event {
-  const added = { action, eventTime: rfc3339Micro(at_ms), reportingInstance, ...(related ? { related: referenceTo(related) } : {}) };
+  const added = { action, eventTime: rfc3339Micro(atMs), reportingInstance, ...(related ? { related: referenceTo(related) } : {}) };
   return { ...event, ...added, message: noteOf(event.message) };
 }
 
 /** Shortens a message, because the API server rejects an event with an eventTime whose message has too many bytes. */
 function noteOf(message: string): string {
-  if (byteLength(message) <= NOTE_BYTES_MAX) return message;
-  const { read } = new TextEncoder().encodeInto(message, new Uint8Array(NOTE_BYTES_MAX - ELLIPSIS.length));
+  if (byteLength(message) <= MAX_NOTE_BYTES) return message;
+  const { read } = new TextEncoder().encodeInto(message, new Uint8Array(MAX_NOTE_BYTES - ELLIPSIS.length));
   return message.slice(0, read) + ELLIPSIS;
 }
 

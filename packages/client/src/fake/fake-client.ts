@@ -162,7 +162,7 @@ export class FakeApiClient implements ApiClient {
     const def = definitionOf(type);
     const old = patch.type === "apply" ? this.find(type, name, namespace) : this.mustFind(type, name, namespace);
     const context = this.context(namespace);
-    const next = patched(def, old, patch, options, context.now_ms);
+    const next = patched(def, old, patch, options, context.nowMs);
     if (!old) return structuredClone(this.add(type, created(def, next, context)) as Stored<T>);
     return structuredClone(this.write(type, updated(def, next, old, context, subresource)) as Stored<T>);
   }
@@ -276,7 +276,7 @@ export class FakeApiClient implements ApiClient {
 
   private context(namespace = ""): WriteContext {
     const { clock, random } = this;
-    return { now_ms: clock.now(), newUid: () => uuid(random), randomSuffix: (length) => randomName(random, length), namespace };
+    return { nowMs: clock.now(), newUid: () => uuid(random), randomSuffix: (length) => randomName(random, length), namespace };
   }
 }
 

@@ -39,7 +39,7 @@ export function seeded(def: ResourceDefinition, object: KubeObject, context: Wri
   applyDefaults(def, object);
   const { metadata } = object;
   metadata.uid ??= context.newUid();
-  metadata.creationTimestamp ??= new Date(context.now_ms).toISOString().replace(/\.\d+/, "");
+  metadata.creationTimestamp ??= new Date(context.nowMs).toISOString().replace(/\.\d+/, "");
   if (def.strategy.tracksGeneration) metadata.generation ??= 1;
   return object;
 }
@@ -71,13 +71,13 @@ export function patched(
   old: KubeObject | undefined,
   patch: Patch,
   { fieldManager = "test", force = false, subresource }: PatchOptions,
-  now_ms: number,
+  nowMs: number,
 ): KubeObject {
   const body = new TextEncoder().encode(JSON.stringify(patch.body));
   if (patch.type !== "apply") {
     assert(old, "only server-side apply creates objects");
     return applyPatch(def, structuredClone(old), { type: patch.type, body, fieldValidation: "Strict" }).object;
   }
-  const request = { body, manager: fieldManager, force, now_ms, ...(subresource ? { subresource } : {}) };
+  const request = { body, manager: fieldManager, force, nowMs, ...(subresource ? { subresource } : {}) };
   return applyServerSide(def, old && structuredClone(old), request).object;
 }

@@ -30,7 +30,7 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
   const call: CallDeps = {
     clock: deps.clock,
     servers,
-    backoff: () => new Backoff({ initial_ms: 100, max_ms: 1_000, jitter: 0.5 }, deps.random),
+    backoff: () => new Backoff({ initialMs: 100, maxMs: 1_000, jitter: 0.5 }, deps.random),
     userAgent,
     impersonation: impersonationHeaders(config),
     metrics: deps.clientMetrics,
@@ -55,7 +55,7 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
       return { resourceVersion: reply.resourceVersion, ...(reply.continue ? { continue: reply.continue } : {}), items };
     },
     watch: (type, options = {}) => {
-      const bookmarks = { allowBookmarks: options.allowBookmarks ?? false, timeoutSeconds: options.timeout_seconds ?? 0 };
+      const bookmarks = { allowBookmarks: options.allowBookmarks ?? false, timeoutSeconds: options.timeoutSeconds ?? 0 };
       const request = WatchRequest.create({ ...selection(type, options), ...bookmarks });
       return grpcWatch(call, request, options.signal);
     },

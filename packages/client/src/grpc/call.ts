@@ -45,7 +45,7 @@ export async function callUnary<Q, R>(
   const attempts = servers.size * 2;
   const caller = await callerOf(deps);
   const httpMethod = HTTP_METHODS.get(method) ?? "GET";
-  const started_ms = clock.monotonic();
+  const startedMs = clock.monotonic();
   let host = servers.address(servers.index);
   let last = "";
   try {
@@ -55,7 +55,7 @@ export async function callUnary<Q, R>(
       if (signal?.aborted) throw apiError("Timeout", "the request was cancelled");
       try {
         const channel = await servers.ready();
-        const reply = await channel.call(method, request, { timeout_ms: TIMEOUT_MS, ...caller, signal });
+        const reply = await channel.call(method, request, { timeoutMs: TIMEOUT_MS, ...caller, signal });
         metrics?.attempted(httpMethod, host, httpMethod === "POST" ? 201 : 200);
         return reply;
       } catch (error) {
@@ -72,7 +72,7 @@ export async function callUnary<Q, R>(
     }
     throw apiError("ServiceUnavailable", `no API server is available: ${last}`);
   } finally {
-    metrics?.finished(httpMethod, host, (clock.monotonic() - started_ms) / 1000);
+    metrics?.finished(httpMethod, host, (clock.monotonic() - startedMs) / 1000);
   }
 }
 

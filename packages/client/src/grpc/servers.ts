@@ -7,9 +7,9 @@ import type { ClientConfig, TlsConfig } from "../kubeconfig.ts";
  * A paused or partitioned server does not close its connections. Keepalive pings detect this within 6 s, even on an idle watch. Shorter
  * timeouts would cause false positives, since a busy host can delay a healthy server's response for seconds.
  */
-const KEEPALIVE = { idle_ms: 2_000, timeout_ms: 4_000 };
+const KEEPALIVE = { idleMs: 2_000, timeoutMs: 4_000 };
 /** A reachable node accepts a connection within one round trip, while a partitioned one never responds. */
-const CONNECT_MS_MAX = 1_500;
+const MAX_CONNECT_MS = 1_500;
 /** After a failed attempt to connect, calls fail with its error for this long. Otherwise each of a client's watches would dial again. */
 const REDIAL_MS = 500;
 
@@ -25,7 +25,7 @@ export class ServerPool {
   private readonly clock: Clock;
   private readonly log: Logger;
   /** The last failed attempt to connect to each server, by index. */
-  private readonly failures = new Map<number, { error: unknown; at_ms: number }>();
+  private readonly failures = new Map<number, { error: unknown; atMs: number }>();
   private current = 0;
 
   constructor(deps: { clock: Clock; log: Logger; dial?: Dial; tracer?: Tracer | undefined }, { grpcServers, server, tls }: ClientConfig) {
@@ -53,12 +53,12 @@ export class ServerPool {
   async ready(): Promise<Channel> {
     const index = this.current;
     const failure = this.failures.get(index);
-    if (failure && this.clock.monotonic() - failure.at_ms < REDIAL_MS) throw failure.error;
+    if (failure && this.clock.monotonic() - failure.atMs < REDIAL_MS) throw failure.error;
     const channel = (this.channels[index] ??= this.connect(this.addresses[index]!));
     try {
-      await channel.ready(CONNECT_MS_MAX);
+      await channel.ready(MAX_CONNECT_MS);
     } catch (error) {
-      this.failures.set(index, { error, at_ms: this.clock.monotonic() });
+      this.failures.set(index, { error, atMs: this.clock.monotonic() });
       throw error;
     }
     return channel;

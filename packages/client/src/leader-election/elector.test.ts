@@ -12,7 +12,7 @@ function setup() {
   const log: string[] = [];
   const candidate = (identity: string, ended = () => Promise.resolve()) => {
     const stop = new AbortController();
-    const times = { leaseDuration_ms: 15_000, renewDeadline_ms: 10_000, retryPeriod_ms: 2_000 };
+    const times = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
     const deps = { client: api, clock, random: seededRandom(identity.length), log: silentLogger };
     const elector = new LeaderElector(deps, { namespace: "kube-system", name: "x", identity, ...times });
     const done = elector.run(stop.signal, (signal) => {
@@ -64,12 +64,12 @@ test("a leader that cannot renew its lease stops before another starts", async (
 });
 
 test("a stopping leader releases the lease once its work has stopped, unless that times out", async () => {
-  for (const [work_ms, holder] of [
+  for (const [workMs, holder] of [
     [1_000, ""],
     [60_000, "a"],
   ] as const) {
     const { clock, api, candidate } = setup();
-    const a = candidate("a", () => sleep(clock, work_ms));
+    const a = candidate("a", () => sleep(clock, workMs));
     await clock.advanceAsync(10);
     a.stop.abort();
     await clock.advanceAsync(900);

@@ -8,9 +8,9 @@ export interface ElectionConfig {
   name: string;
   /** Unique for each process, in the form "hostname_uuid". */
   identity: string;
-  leaseDuration_ms: number;
-  renewDeadline_ms: number;
-  retryPeriod_ms: number;
+  leaseDurationMs: number;
+  renewDeadlineMs: number;
+  retryPeriodMs: number;
 }
 
 export interface ElectionDeps {
@@ -29,7 +29,7 @@ const RELEASE_TIMEOUT_MS = 2_000;
 const SHUTDOWN_FRACTION = 1 / 2;
 const RETRY_JITTER = 1.2;
 /** If a leader still runs this long after its lease has expired, it is stuck. */
-const EXPIRED_MS_MAX = 20_000;
+const MAX_EXPIRED_MS = 20_000;
 
 /**
  * Elects a leader through one Lease, like client-go's leaderelection. Owns the last observed lease record. Invariants:
@@ -50,13 +50,13 @@ export class LeaderElector {
   private observed: Observation | undefined;
   private leading = false;
   /** Monotonic time at which the last successful write was sent. */
-  private renewed_ms = 0;
+  private renewedMs = 0;
   /** Whether the server may have applied a write whose response we haven't received. */
   private writeInDoubt = false;
 
   constructor(deps: ElectionDeps, config: ElectionConfig) {
-    if (config.leaseDuration_ms <= config.renewDeadline_ms) throw new Error("leaseDuration must be greater than renewDeadline");
-    if (config.renewDeadline_ms <= config.retryPeriod_ms * RETRY_JITTER) {
+    if (config.leaseDurationMs <= config.renewDeadlineMs) throw new Error("leaseDuration must be greater than renewDeadline");
+    if (config.renewDeadlineMs <= config.retryPeriodMs * RETRY_JITTER) {
       throw new Error("renewDeadline must be greater than retryPeriod*JitterFactor");
     }
     this.deps = deps;
@@ -69,8 +69,8 @@ export class LeaderElector {
 
   /** Health check: returns an error message if we still lead with an expired lease, otherwise undefined. */
   fault(): string | undefined {
-    const expired_ms = this.deps.clock.monotonic() - this.renewed_ms - this.config.leaseDuration_ms;
-    return this.leading && expired_ms > EXPIRED_MS_MAX ? `failed election to renew leadership on lease ${this.config.name}` : undefined;
+    const expiredMs = this.deps.clock.monotonic() - this.renewedMs - this.config.leaseDurationMs;
+    return this.leading && expiredMs > MAX_EXPIRED_MS ? `failed election to renew leadership on lease ${this.config.name}` : undefined;
   }
 
   /** Returns the identity that held the lease when we last saw it, or "" if there was none. */
@@ -85,9 +85,9 @@ export class LeaderElector {
    */
   async run(signal: AbortSignal, lead: (signal: AbortSignal) => Promise<void> | void): Promise<"lost" | "stopped"> {
     const { log, clock, random } = this.deps;
-    const { retryPeriod_ms, renewDeadline_ms, leaseDuration_ms } = this.config;
-    while (!(await this.tryAcquireOrRenew(renewDeadline_ms, signal))) {
-      await sleep(clock, jitter(random, retryPeriod_ms, RETRY_JITTER), signal);
+    const { retryPeriodMs, renewDeadlineMs, leaseDurationMs } = this.config;
+    while (!(await this.tryAcquireOrRenew(renewDeadlineMs, signal))) {
+      await sleep(clock, jitter(random, retryPeriodMs, RETRY_JITTER), signal);
       if (signal.aborted) return this.release();
     }
     if (signal.aborted) return this.release();
@@ -102,8 +102,8 @@ export class LeaderElector {
     signal.removeEventListener("abort", stop);
     term.abort();
     if (signal.aborted) {
-      const left_ms = Math.min(renewDeadline_ms * SHUTDOWN_FRACTION, this.renewed_ms + leaseDuration_ms - clock.monotonic());
-      if (await raceTimeout(clock, left_ms, finished)) return this.release();
+      const leftMs = Math.min(renewDeadlineMs * SHUTDOWN_FRACTION, this.renewedMs + leaseDurationMs - clock.monotonic());
+      if (await raceTimeout(clock, leftMs, finished)) return this.release();
       log.warn("shutdown timed out, not releasing the lease");
       return "stopped";
     }
@@ -114,22 +114,22 @@ export class LeaderElector {
   /** Renews the lease until the signal aborts or no renewal has succeeded for the renew deadline. */
   private async renewLoop(signal: AbortSignal): Promise<void> {
     const { clock } = this.deps;
-    const left_ms = () => this.renewed_ms + this.config.renewDeadline_ms - clock.monotonic();
-    while (!signal.aborted && left_ms() > 0) {
-      await sleep(clock, Math.min(this.config.retryPeriod_ms, left_ms()), signal);
-      if (signal.aborted || left_ms() <= 0) return;
-      if (!(await this.tryAcquireOrRenew(left_ms(), signal)) && this.observed?.holder !== this.config.identity) return;
+    const leftMs = () => this.renewedMs + this.config.renewDeadlineMs - clock.monotonic();
+    while (!signal.aborted && leftMs() > 0) {
+      await sleep(clock, Math.min(this.config.retryPeriodMs, leftMs()), signal);
+      if (signal.aborted || leftMs() <= 0) return;
+      if (!(await this.tryAcquireOrRenew(leftMs(), signal)) && this.observed?.holder !== this.config.identity) return;
     }
   }
 
-  /** Tries to acquire or renew the lease, for at most `limit_ms`. Returns whether we hold it. */
-  private async tryAcquireOrRenew(limit_ms: number, signal: AbortSignal): Promise<boolean> {
+  /** Tries to acquire or renew the lease, for at most `limitMs`. Returns whether we hold it. */
+  private async tryAcquireOrRenew(limitMs: number, signal: AbortSignal): Promise<boolean> {
     const attempt = new AbortController();
     // AbortSignal.any() would leak if a simulated process is killed meanwhile.
     const stop = () => attempt.abort();
     signal.addEventListener("abort", stop, { once: true });
     if (signal.aborted) stop();
-    const held = await Promise.race([this.write(attempt.signal), sleep(this.deps.clock, limit_ms, attempt.signal).then(() => false)]);
+    const held = await Promise.race([this.write(attempt.signal), sleep(this.deps.clock, limitMs, attempt.signal).then(() => false)]);
     signal.removeEventListener("abort", stop);
     stop();
     // The server may still apply the write, so the next attempt has to read the lease.
@@ -139,7 +139,7 @@ export class LeaderElector {
 
   private async write(signal: AbortSignal): Promise<boolean> {
     const { client, clock, log } = this.deps;
-    const { namespace, name, identity, leaseDuration_ms } = this.config;
+    const { namespace, name, identity, leaseDurationMs } = this.config;
     try {
       let before = this.lease;
       // While we hold the lease, the result of our last write is its newest state, so we renew without reading it first.
@@ -148,11 +148,11 @@ export class LeaderElector {
         before = await client.get(Leases, name, { namespace, resourceVersion: "0", signal }).catch(ignoreNotFound);
         if (signal.aborted) return false;
         if (before) {
-          this.observed = observe(before, this.observed, leaseDuration_ms, clock.monotonic());
+          this.observed = observe(before, this.observed, leaseDurationMs, clock.monotonic());
           if (decide(this.observed, identity, clock.monotonic()) === "wait") return false;
         }
       }
-      const sent_ms = clock.monotonic();
+      const sentMs = clock.monotonic();
       const create = () => client.create(Leases, heldLease(undefined, this.config, clock.now()), { signal });
       this.writeInDoubt = true;
       const updated =
@@ -161,11 +161,11 @@ export class LeaderElector {
       if (signal.aborted) return false;
       this.writeInDoubt = false;
       this.lease = written;
-      this.renewed_ms = sent_ms;
+      this.renewedMs = sentMs;
     } catch (error) {
       return !signal.aborted && this.failed(error);
     }
-    this.observed = observe(this.lease, this.observed, leaseDuration_ms, clock.monotonic());
+    this.observed = observe(this.lease, this.observed, leaseDurationMs, clock.monotonic());
     log.debug("lease renewed", { lease: `${namespace}/${name}` });
     return true;
   }

@@ -38,8 +38,8 @@ export function electionConfig(flags: LeaderElectionFlags, identity: string) {
     namespace: flags["leader-elect-resource-namespace"],
     name: flags["leader-elect-resource-name"],
     identity,
-    leaseDuration_ms: flags["leader-elect-lease-duration"],
-    renewDeadline_ms: flags["leader-elect-renew-deadline"],
-    retryPeriod_ms: flags["leader-elect-retry-period"],
+    leaseDurationMs: flags["leader-elect-lease-duration"],
+    renewDeadlineMs: flags["leader-elect-renew-deadline"],
+    retryPeriodMs: flags["leader-elect-retry-period"],
   };
 }

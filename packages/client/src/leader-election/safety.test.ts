@@ -7,12 +7,12 @@ import type { ApiClient } from "../client.ts";
 import { FakeApiClient } from "../fake/index.ts";
 import { type ElectionConfig, LeaderElector } from "./elector.ts";
 
-const TIMES = { leaseDuration_ms: 15_000, renewDeadline_ms: 10_000, retryPeriod_ms: 2_000 };
+const TIMES = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
 const STEP_MS = 250;
 
 interface NetworkConditions {
   /** Maximum latency of a request or response. */
-  delay_ms: number;
+  delayMs: number;
   /** Fraction of requests and responses that are dropped. */
   loss: number;
 }
@@ -20,9 +20,9 @@ interface NetworkConditions {
 /** A client whose requests and responses may be delayed or dropped. A dropped response doesn't undo the write. */
 function slowClient(api: FakeApiClient, clock: FakeClock, random: Random, network: () => NetworkConditions): ApiClient {
   const networkDelay = async () => {
-    const { delay_ms, loss } = network();
+    const { delayMs, loss } = network();
     // Most are fast, and few take very long.
-    await sleep(clock, delay_ms * random.next() ** 4);
+    await sleep(clock, delayMs * random.next() ** 4);
     if (random.next() < loss) throw apiError("ServiceUnavailable", "connection lost");
   };
   const slow =
@@ -44,7 +44,7 @@ function setup(random: Random) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const leaders = new Set<string>();
-  let faults: NetworkConditions = { delay_ms: 0, loss: 0 };
+  let faults: NetworkConditions = { delayMs: 0, loss: 0 };
   let stop: AbortController;
   let serial = 0;
   /** Runs one process after another. Each exits when it loses the lease or is stopped. */
@@ -70,10 +70,10 @@ function setup(random: Random) {
   };
   const change = () => {
     if (random.next() < 0.3) stop.abort();
-    faults = random.next() < 0.3 ? { delay_ms: 0, loss: 0 } : { delay_ms: 30_000 * random.next(), loss: random.next() ** 2 };
+    faults = random.next() < 0.3 ? { delayMs: 0, loss: 0 } : { delayMs: 30_000 * random.next(), loss: random.next() ** 2 };
   };
   const stopFaults = () => {
-    faults = { delay_ms: 10, loss: 0 };
+    faults = { delayMs: 10, loss: 0 };
   };
   return { clock, api, leaders, candidate, change, stopFaults };
 }
@@ -85,9 +85,9 @@ for (let seed = 1; seed <= 10; seed++) {
     void candidate("a", TIMES);
     void candidate("b", TIMES);
     // This one is configured differently, as during an update of the configuration.
-    void candidate("c", { leaseDuration_ms: 4_000, renewDeadline_ms: 3_000, retryPeriod_ms: 500 });
-    const advance = async (duration_ms: number) => {
-      for (let elapsed_ms = 0; elapsed_ms < duration_ms; elapsed_ms += STEP_MS) {
+    void candidate("c", { leaseDurationMs: 4_000, renewDeadlineMs: 3_000, retryPeriodMs: 500 });
+    const advance = async (durationMs: number) => {
+      for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += STEP_MS) {
         await clock.advanceAsync(STEP_MS);
         assert.ok(leaders.size <= 1, `${[...leaders].join(" and ")} lead at ${clock.monotonic()}`);
       }

@@ -47,7 +47,7 @@ export function createRestClient(
       };
     },
     watch: (type, options = {}) => {
-      const more = { watch: true, allowWatchBookmarks: options.allowBookmarks, timeoutSeconds: options.timeout_seconds };
+      const more = { watch: true, allowWatchBookmarks: options.allowBookmarks, timeoutSeconds: options.timeoutSeconds };
       return restWatch(rest, resourcePath(type, options.namespace) + query({ ...selection(options), ...more }), options.signal);
     },
     create: (type, object, options) => write("POST", type, object, options),

@@ -48,17 +48,17 @@ export interface RestCall {
 /** Sends one request and decodes the JSON response. @throws ApiError */
 export async function callRest<R>(deps: RestDeps, call: RestCall): Promise<R> {
   const { metrics } = deps;
-  const started_ms = metrics?.clock.monotonic() ?? 0;
+  const startedMs = metrics?.clock.monotonic() ?? 0;
   try {
     const response = await open(deps, call, TIMEOUT_MS);
     return decode<R>(await readAll(response));
   } finally {
-    metrics?.recorder.finished(call.method, metrics.host, (metrics.clock.monotonic() - started_ms) / 1000);
+    metrics?.recorder.finished(call.method, metrics.host, (metrics.clock.monotonic() - startedMs) / 1000);
   }
 }
 
 /** Sends a request and checks the status code. The caller reads the body. @throws ApiError */
-export async function open(deps: RestDeps, call: RestCall, timeout_ms: number): Promise<HttpResponse> {
+export async function open(deps: RestDeps, call: RestCall, timeoutMs: number): Promise<HttpResponse> {
   const body = call.body === undefined ? undefined : encode(call.body);
   const token = await deps.tokens.current();
   const traceparent = deps.tracer?.traceparent();
@@ -73,7 +73,7 @@ export async function open(deps: RestDeps, call: RestCall, timeout_ms: number): 
   const { metrics } = deps;
   let response: HttpResponse;
   try {
-    response = await deps.http.request({ method: call.method, path: call.path, headers, body, timeout_ms, signal: call.signal });
+    response = await deps.http.request({ method: call.method, path: call.path, headers, body, timeoutMs, signal: call.signal });
   } catch (error) {
     metrics?.recorder.attempted(call.method, metrics.host, undefined);
     throw apiError("ServiceUnavailable", (error as Error).message);

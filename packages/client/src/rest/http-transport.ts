@@ -13,7 +13,7 @@ export interface HttpRequest {
   headers: Record<string, string | string[]>;
   body?: Uint8Array;
   /** The exchange fails after this many milliseconds without any data. 0 means that it never does. */
-  timeout_ms: number;
+  timeoutMs: number;
   signal?: AbortSignal;
 }
 

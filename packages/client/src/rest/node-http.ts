@@ -57,12 +57,12 @@ function send(base: URL, open: Open, connection: ConnectionOptions, request: Htt
         method: request.method,
         headers: { ...request.headers, ...(request.body ? { "content-length": request.body.byteLength } : {}) },
         ...connection,
-        timeout: request.timeout_ms,
+        timeout: request.timeoutMs,
         signal: request.signal,
       },
       (response) => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: response }),
     );
-    outgoing.on("timeout", () => outgoing.destroy(new Error(`no response within ${request.timeout_ms} ms`)));
+    outgoing.on("timeout", () => outgoing.destroy(new Error(`no response within ${request.timeoutMs} ms`)));
     outgoing.on("error", reject);
     outgoing.end(request.body);
   });

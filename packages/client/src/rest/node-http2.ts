@@ -4,7 +4,7 @@ import type { TlsConfig } from "../kubeconfig.ts";
 import type { HttpRequest, HttpResponse, HttpTransport } from "./http-transport.ts";
 
 /** Every server should allow this many streams on a connection (RFC 9113, §6.5.2). */
-const STREAMS_MAX = 100;
+const MAX_STREAMS = 100;
 
 /**
  * Creates an HttpTransport that uses HTTP/2 over TLS, for clients with thousands of watches. With HTTP/1.1 each would need its own
@@ -22,7 +22,7 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
   const prefix = base.pathname.replace(/\/$/, "");
   const connections = new Set<{ session: ClientHttp2Session; streams: number }>();
   const available = () => {
-    for (const each of connections) if (each.streams < STREAMS_MAX && !each.session.closed && !each.session.destroyed) return each;
+    for (const each of connections) if (each.streams < MAX_STREAMS && !each.session.closed && !each.session.destroyed) return each;
     const added = { session: connect(base.origin, options), streams: 0 };
     // The streams report the connection's error.
     added.session.on("error", () => {}).on("close", () => connections.delete(added));
@@ -44,9 +44,9 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
   };
 }
 
-function exchange(stream: ClientHttp2Stream, { body, timeout_ms }: HttpRequest): Promise<HttpResponse> {
+function exchange(stream: ClientHttp2Stream, { body, timeoutMs }: HttpRequest): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
-    stream.setTimeout(timeout_ms, () => stream.destroy(new Error(`no response within ${timeout_ms} ms`)));
+    stream.setTimeout(timeoutMs, () => stream.destroy(new Error(`no response within ${timeoutMs} ms`)));
     const onClose = () => reject(new Error("the server closed the stream without a response"));
     stream.on("close", onClose).on("error", reject);
     stream.on("response", (headers) => {

@@ -8,10 +8,10 @@ const HOUR_MS = 3_600_000;
 
 /** A clock whose wall time can jump while its monotonic time is paused, as when a laptop sleeps. */
 class JumpingClock extends FakeClock {
-  jumped_ms = 0;
+  jumpedMs = 0;
 
   override now(): number {
-    return super.now() + this.jumped_ms;
+    return super.now() + this.jumpedMs;
   }
 }
 
@@ -29,7 +29,7 @@ function tokenOfOneHour() {
 test("a token that expired while the host slept is renewed, and never used again", async () => {
   const { clock, server, token } = tokenOfOneHour();
   assert.equal(await token.current(), "token-1");
-  clock.jumped_ms = 8 * HOUR_MS;
+  clock.jumpedMs = 8 * HOUR_MS;
   server.down = true;
   await assert.rejects(async () => token.current(), /no API server responds/);
   server.down = false;
@@ -39,7 +39,7 @@ test("a token that expired while the host slept is renewed, and never used again
 test("a token is renewed in time although the wall clock was set back", async () => {
   const { clock, token } = tokenOfOneHour();
   await token.current();
-  clock.jumped_ms = -8 * HOUR_MS;
+  clock.jumpedMs = -8 * HOUR_MS;
   clock.advance(0.9 * HOUR_MS);
   assert.equal(await token.current(), "token-2");
 });
@@ -49,6 +49,6 @@ test("a token file is read again after the host has slept", () => {
   let reads = 0;
   const current = bearerToken({ kind: "tokenFile", path: "token" }, { clock, readFile: () => `token-${++reads}` });
   assert.deepEqual([current(), current()], ["token-1", "token-1"]);
-  clock.jumped_ms = 8 * HOUR_MS;
+  clock.jumpedMs = 8 * HOUR_MS;
   assert.equal(current(), "token-2");
 });

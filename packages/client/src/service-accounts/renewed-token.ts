@@ -9,13 +9,13 @@ export interface IssuedToken extends KubeObject {
 
 /** As with upstream, a token is replaced after 80 percent of its lifetime, but after one day at the latest. */
 const REFRESH_FRACTION = 0.8;
-const REFRESH_MS_MAX = 24 * 3_600_000;
+const MAX_REFRESH_MS = 24 * 3_600_000;
 
 interface Issued {
   text: string;
   /** How long the token was valid when it arrived. */
-  lifetime_ms: number;
-  age_ms: () => number;
+  lifetimeMs: number;
+  ageMs: () => number;
 }
 
 /** A service account token that is requested on first use and refreshed before it expires. */
@@ -33,7 +33,7 @@ export class RenewedToken implements TokenSource {
 
   current(): string | Promise<string> {
     const { token } = this;
-    if (token && token.age_ms() < Math.min(token.lifetime_ms * REFRESH_FRACTION, REFRESH_MS_MAX)) return token.text;
+    if (token && token.ageMs() < Math.min(token.lifetimeMs * REFRESH_FRACTION, MAX_REFRESH_MS)) return token.text;
     this.renewal ??= this.renew().finally(() => {
       this.renewal = undefined;
     });
@@ -48,11 +48,11 @@ export class RenewedToken implements TokenSource {
     const { clock } = this;
     try {
       const { status } = await this.request();
-      const lifetime_ms = Date.parse(status.expirationTimestamp) - clock.now();
-      this.token = { text: status.token, lifetime_ms, age_ms: startAging(clock) };
+      const lifetimeMs = Date.parse(status.expirationTimestamp) - clock.now();
+      this.token = { text: status.token, lifetimeMs, ageMs: startAging(clock) };
     } catch (error) {
       // If the refresh fails, the old token is used until it expires.
-      if (!this.token || this.token.age_ms() >= this.token.lifetime_ms) throw error;
+      if (!this.token || this.token.ageMs() >= this.token.lifetimeMs) throw error;
     }
     return this.token.text;
   }

@@ -176,7 +176,7 @@ const NAMESPACE_TIMEOUT_MS = 10_000;
 /** Creates an object. Resolves to false if it exists already. */
 async function create(client: ApiClient, clock: Clock, type: ResourceType<KubeObject>, object: KubeObject): Promise<boolean> {
   // A namespace such as kube-public is created shortly after the API server starts to respond.
-  const options = { timeout_ms: NAMESPACE_TIMEOUT_MS, interval_ms: 100, isRetriable: isNotFound };
+  const options = { timeoutMs: NAMESPACE_TIMEOUT_MS, intervalMs: 100, isRetriable: isNotFound };
   try {
     await retry(clock, options, () => client.create(type, object, { fieldManager: "flotilla" }));
     return true;

@@ -23,7 +23,7 @@ export function executableRunner(path: string, binDirs: string[]): PluginRunner 
         .join(";"),
       CNI_PATH: binDirs.join(":"),
     };
-    const output = await run([path], { env, input: JSON.stringify(conf), timeout_ms: PLUGIN_TIMEOUT_MS });
+    const output = await run([path], { env, input: JSON.stringify(conf), timeoutMs: PLUGIN_TIMEOUT_MS });
     if (output.code !== 0)
       throw new Error(`plugin type="${conf.type}" failed (${command.toLowerCase()}): ${failure(output.stdout, output.stderr)}`);
     const text = output.stdout.toString().trim();

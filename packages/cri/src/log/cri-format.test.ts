@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LINE_BYTES_MAX, parseCriLine, toCriLines } from "./cri-format.ts";
+import { MAX_LINE_BYTES, parseCriLine, toCriLines } from "./cri-format.ts";
 
 const T = "2024-05-06T07:08:09.123000000Z";
 const NOW = Date.parse(T);
@@ -19,7 +19,7 @@ test("complete lines are written, and an unfinished line waits or is marked as p
 });
 
 test("a long line is split into partial lines that add up to it", () => {
-  const long = "x".repeat(LINE_BYTES_MAX * 2 + 5);
+  const long = "x".repeat(MAX_LINE_BYTES * 2 + 5);
   const { text, consumed } = toCriLines(Buffer.from(`${long}\n`), "stderr", NOW, false);
   const lines = text
     .toString()

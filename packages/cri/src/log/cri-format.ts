@@ -5,7 +5,7 @@ import { logTime } from "../time.ts";
  * The longest content of a log line. A longer line is written in parts with the tag P, and the last part has the tag F (as
  * containerd's max_container_log_line_size does).
  */
-export const LINE_BYTES_MAX = 16 * 1024;
+export const MAX_LINE_BYTES = 16 * 1024;
 const NEWLINE = 10;
 
 export interface SplitResult {
@@ -20,8 +20,8 @@ export interface SplitResult {
  * unfinished last line is left for the next call, unless it is longer than one part, or `final` is set. It gets the tag P then,
  * since it has no newline.
  */
-export function toCriLines(raw: Buffer, stream: "stdout" | "stderr", now_ms: number, final: boolean): SplitResult {
-  const prefix = `${logTime(now_ms)} ${stream}`;
+export function toCriLines(raw: Buffer, stream: "stdout" | "stderr", nowMs: number, final: boolean): SplitResult {
+  const prefix = `${logTime(nowMs)} ${stream}`;
   const full = Buffer.from(`${prefix} F `);
   const partial = Buffer.from(`${prefix} P `);
   const newline = Buffer.from("\n");
@@ -32,9 +32,9 @@ export function toCriLines(raw: Buffer, stream: "stdout" | "stderr", now_ms: num
   while (at < raw.length) {
     const end = raw.indexOf(NEWLINE, at);
     const length = (end < 0 ? raw.length : end) - at;
-    if (length > LINE_BYTES_MAX) {
-      parts.push(partial, raw.subarray(at, at + LINE_BYTES_MAX), newline);
-      at += LINE_BYTES_MAX;
+    if (length > MAX_LINE_BYTES) {
+      parts.push(partial, raw.subarray(at, at + MAX_LINE_BYTES), newline);
+      at += MAX_LINE_BYTES;
     } else if (end >= 0) {
       parts.push(full, raw.subarray(at, end), newline);
       at = end + 1;
@@ -50,7 +50,7 @@ export function toCriLines(raw: Buffer, stream: "stdout" | "stderr", now_ms: num
 function endOfShortLines(raw: Buffer): number {
   let at = 0;
   // Scans byte by byte, because calling indexOf for each short line is ten times slower.
-  for (let i = 0; i < raw.length && i - at <= LINE_BYTES_MAX; i++) if (raw[i] === NEWLINE) at = i + 1;
+  for (let i = 0; i < raw.length && i - at <= MAX_LINE_BYTES; i++) if (raw[i] === NEWLINE) at = i + 1;
   return at;
 }
 

@@ -5,7 +5,7 @@ export interface LogOptions {
   follow: boolean;
   timestamps: boolean;
   /** Lines from before this time are omitted (milliseconds since the epoch). */
-  since_ms?: number;
+  sinceMs?: number;
   tailLines?: number;
   limitBytes?: number;
   /** Only lines of this stream are returned. */
@@ -23,7 +23,7 @@ export interface LogDeps {
 }
 
 const CHUNK_BYTES = 64 * 1024;
-const LINE_BYTES_MAX = 1024 * 1024;
+const MAX_LINE_BYTES = 1024 * 1024;
 const NEWLINE = 0x0a;
 
 /** The subset of node:fs's FileHandle that is needed here. */
@@ -132,7 +132,7 @@ async function* linesBackwards(file: LogFile, end: number): AsyncGenerator<{ sta
       yield { start: start + newline + 1, line: data.subarray(newline + 1, until) };
       until = newline + 1;
     }
-    rest = data.subarray(0, Math.min(until, LINE_BYTES_MAX));
+    rest = data.subarray(0, Math.min(until, MAX_LINE_BYTES));
   }
   if (rest.length > 0) yield { start: 0, line: rest };
 }
@@ -141,7 +141,7 @@ async function* linesBackwards(file: LogFile, end: number): AsyncGenerator<{ sta
 class Output {
   full = false;
   private rest: Buffer = Buffer.alloc(0);
-  private left_bytes: number;
+  private leftBytes: number;
   private atLineStart = true;
   private readonly options: LogOptions;
   private readonly deps: LogDeps;
@@ -149,7 +149,7 @@ class Output {
   constructor(options: LogOptions, deps: LogDeps) {
     this.options = options;
     this.deps = deps;
-    this.left_bytes = options.limitBytes ?? Number.POSITIVE_INFINITY;
+    this.leftBytes = options.limitBytes ?? Number.POSITIVE_INFINITY;
   }
 
   async add(chunk: Buffer): Promise<void> {
@@ -160,7 +160,7 @@ class Output {
       this.line(data.subarray(from, at), parts);
       from = at + 1;
     }
-    this.rest = Buffer.from(data.subarray(Math.max(from, data.length - LINE_BYTES_MAX)));
+    this.rest = Buffer.from(data.subarray(Math.max(from, data.length - MAX_LINE_BYTES)));
     await this.send(parts);
   }
 
@@ -173,7 +173,7 @@ class Output {
   private line(line: Buffer, parts: Buffer[]): void {
     const parsed = parseLogLine(line);
     if (!parsed || (this.options.stream && parsed.stream !== this.options.stream)) return;
-    if (this.options.since_ms !== undefined && Date.parse(parsed.time) < this.options.since_ms) return;
+    if (this.options.sinceMs !== undefined && Date.parse(parsed.time) < this.options.sinceMs) return;
     if (this.options.timestamps && this.atLineStart) parts.push(Buffer.from(`${parsed.time} `));
     parts.push(parsed.text);
     this.atLineStart = parsed.text.at(-1) === NEWLINE;
@@ -182,11 +182,11 @@ class Output {
   private async send(parts: Buffer[]): Promise<void> {
     if (parts.length === 0 || this.full) return;
     let data = Buffer.concat(parts);
-    if (data.length >= this.left_bytes) {
-      data = data.subarray(0, this.left_bytes);
+    if (data.length >= this.leftBytes) {
+      data = data.subarray(0, this.leftBytes);
       this.full = true;
     }
-    this.left_bytes -= data.length;
+    this.leftBytes -= data.length;
     if (data.length > 0) await this.deps.write(data);
   }
 }

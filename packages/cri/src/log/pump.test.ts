@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
 import type { Clock } from "@flotilla/base";
-import { LINE_BYTES_MAX, parseCriLine } from "./cri-format.ts";
+import { MAX_LINE_BYTES, parseCriLine } from "./cri-format.ts";
 import { punchHole } from "./hole.ts";
 import { LogPump } from "./pump.ts";
 
 const clock = { now: () => 0 } as Clock;
-const SMALL = LINE_BYTES_MAX + 1; // the smallest buffer that a pump accepts
+const SMALL = MAX_LINE_BYTES + 1; // the smallest buffer that a pump accepts
 let dir: string;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "flotilla-pump-"));

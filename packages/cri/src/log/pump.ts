@@ -2,21 +2,21 @@ import { closeSync, existsSync, fstatSync, ftruncateSync, mkdirSync, openSync, r
 import { dirname } from "node:path";
 import { assert, type Clock } from "@flotilla/base";
 import { replaceVolatileFile } from "@flotilla/process";
-import { LINE_BYTES_MAX, toCriLines } from "./cri-format.ts";
+import { MAX_LINE_BYTES, toCriLines } from "./cri-format.ts";
 
 const CHUNK_BYTES = 256 * 1024;
 /**
  * The maximum number of chunks per call. A container may write as fast as its output is copied, so an unbounded call could block the event
  * loop forever. The next call copies the rest.
  */
-const CHUNKS_MAX = 16;
+const MAX_CHUNKS = 16;
 /**
  * The most output that is still copied if the pump has fallen behind; older output is skipped. This happens if a container writes
  * without a pause. A kubelet keeps 10 MiB in a log's newest file, so the rest would soon be rotated away anyway.
  */
-const BACKLOG_BYTES_MAX = 8 << 20;
+const MAX_BACKLOG_BYTES = 8 << 20;
 /** Disk space of copied output is freed in steps of this size. Until then the output is on the disk twice. */
-const COPIED_BYTES_MAX = 8 << 20;
+const MAX_COPIED_BYTES = 8 << 20;
 const STREAMS = [
   [0, "stdout"],
   [1, "stderr"],
@@ -54,7 +54,7 @@ export class LogPump {
     this.rawDir = rawDir;
     this.logPath = logPath;
     this.clock = clock;
-    assert(buffer.length > LINE_BYTES_MAX, "the buffer holds at least one part of a line");
+    assert(buffer.length > MAX_LINE_BYTES, "the buffer holds at least one part of a line");
     this.buffer = buffer;
     try {
       this.offsets = JSON.parse(readFileSync(`${rawDir}/offsets`, "utf8"));
@@ -73,8 +73,8 @@ export class LogPump {
     for (const [index, stream] of STREAMS) {
       const fd = this.open(index, stream);
       const end = fd === undefined ? 0 : fstatSync(fd).size;
-      if (fd !== undefined && end - this.offsets[index] > BACKLOG_BYTES_MAX) this.skipTo(index, fd, end - BACKLOG_BYTES_MAX);
-      for (let chunks = 0; this.offsets[index] < end && (final || chunks < CHUNKS_MAX); chunks++) {
+      if (fd !== undefined && end - this.offsets[index] > MAX_BACKLOG_BYTES) this.skipTo(index, fd, end - MAX_BACKLOG_BYTES);
+      for (let chunks = 0; this.offsets[index] < end && (final || chunks < MAX_CHUNKS); chunks++) {
         if (!this.pumpOnce(index, stream, final)) break;
         moved = true;
       }
@@ -91,7 +91,7 @@ export class LogPump {
     this.releasing = true;
     for (const [index, stream] of STREAMS) {
       const copied = this.offsets[index];
-      if (copied - this.released[index] < COPIED_BYTES_MAX) continue;
+      if (copied - this.released[index] < MAX_COPIED_BYTES) continue;
       this.released[index] = copied;
       await this.release(`${this.rawDir}/${stream}`, copied);
     }
@@ -120,11 +120,11 @@ export class LogPump {
   /** Appends all or nothing. A partial write on a full disk is truncated away, and the text is retried later. */
   private append(text: Buffer): void {
     const log = this.openLog();
-    const before_bytes = fstatSync(log).size;
+    const beforeBytes = fstatSync(log).size;
     try {
       for (let at = 0; at < text.length; ) at += writeSync(log, text, at);
     } catch (error) {
-      ftruncateSync(log, before_bytes);
+      ftruncateSync(log, beforeBytes);
       throw error;
     }
   }

@@ -12,7 +12,7 @@ const TYPES = {
   deleted: ContainerEventType.CONTAINER_DELETED_EVENT,
 };
 /** If more events than this are queued for a client, its call fails and it has to relist. */
-const QUEUED_MAX = 1000;
+const MAX_QUEUED = 1000;
 
 /** Sends all events of containers to a client, in the order in which they happen, until the client disconnects. */
 export function streamEvents(runtime: Runtime, clock: Clock, replies: ResponseStream<ContainerEventResponse>): void {
@@ -24,16 +24,16 @@ export function streamEvents(runtime: Runtime, clock: Clock, replies: ResponseSt
     unsubscribe();
     replies.fail(new RpcError(Code.UNAVAILABLE, error.message));
   };
-  const send = async (event: ContainerEvent, at_ms: number) => {
+  const send = async (event: ContainerEvent, atMs: number) => {
     if (closed) return;
-    if (replies.call.writable) replies.send(await describe(runtime, event, at_ms));
+    if (replies.call.writable) replies.send(await describe(runtime, event, atMs));
     else fail(new Error("the client reads the events too slowly"));
   };
   const unsubscribe = runtime.watch({
     onEvent(event) {
-      if (sending.pending >= QUEUED_MAX) return fail(new Error("there are more events than can be sent"));
-      const at_ms = clock.now();
-      void sending.runExclusive(() => send(event, at_ms).catch(fail));
+      if (sending.pending >= MAX_QUEUED) return fail(new Error("there are more events than can be sent"));
+      const atMs = clock.now();
+      void sending.runExclusive(() => send(event, atMs).catch(fail));
     },
     lost: fail,
   });
@@ -44,7 +44,7 @@ export function streamEvents(runtime: Runtime, clock: Clock, replies: ResponseSt
 }
 
 /** Adds the whole pod's status to an event, as the kubelet expects. A removed pod has none. */
-async function describe(runtime: Runtime, { kind, id, sandboxId }: ContainerEvent, at_ms: number): Promise<ContainerEventResponse> {
+async function describe(runtime: Runtime, { kind, id, sandboxId }: ContainerEvent, atMs: number): Promise<ContainerEventResponse> {
   const ignoreError = () => undefined;
   const sandbox = await runtime.sandboxStatus(sandboxId, false).catch(ignoreError);
   const listed = await runtime.listContainers({ id: "", state: undefined, podSandboxId: sandboxId, labelSelector: {} });
@@ -52,7 +52,7 @@ async function describe(runtime: Runtime, { kind, id, sandboxId }: ContainerEven
   return {
     containerId: id,
     containerEventType: TYPES[kind],
-    createdAt: nanos(at_ms),
+    createdAt: nanos(atMs),
     podSandboxStatus: sandbox?.status,
     containersStatuses: containers.flatMap((found) => found?.status ?? []),
   };

@@ -66,7 +66,7 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
 
     createContainer: async (sandboxId, config, sandbox) => (await ofSandbox(sandboxId)).createContainer(sandboxId, config, sandbox),
     startContainer: async (id) => (await ofContainer(id)).startContainer(id),
-    stopContainer: async (id, timeout_s) => (await ofContainer(id)).stopContainer(id, timeout_s),
+    stopContainer: async (id, timeoutSeconds) => (await ofContainer(id)).stopContainer(id, timeoutSeconds),
     removeContainer: async (id) => (await ofContainer(id)).removeContainer(id),
     listContainers: (filter) => each((b) => b.listContainers(filter)),
     containerStatus: async (id, verbose) => (await ofContainer(id)).containerStatus(id, verbose),
@@ -80,7 +80,7 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
     reopenLog: async (id) => (await ofContainer(id)).reopenLog(id),
     containerStats: async (id) => (await ofContainer(id)).containerStats(id),
     listContainerStats: (filter) => each((b) => b.listContainerStats(filter)),
-    execSync: async (id, command, timeout_s) => (await ofContainer(id)).execSync(id, command, timeout_s),
+    execSync: async (id, command, timeoutSeconds) => (await ofContainer(id)).execSync(id, command, timeoutSeconds),
     exec: async (id, options) => (await ofContainer(id)).exec(id, options),
     attach: async (id, options) => (await ofContainer(id)).attach(id, options),
     dial: async (id, port) => (await ofSandbox(id)).dial(id, port),

@@ -53,7 +53,7 @@ function required<T>(value: T | undefined | "", field: string): T {
 /** Identifies the runtime's process, so that the kubelet can report its resource usage. */
 function processInfo(): Record<string, string> {
   const stat = readStat("self");
-  return stat ? { process: JSON.stringify({ pid: stat.pid, start_ticks: stat.start_ticks }) } : {};
+  return stat ? { process: JSON.stringify({ pid: stat.pid, startTicks: stat.startTicks }) } : {};
 }
 
 function runtimeService(runtime: Runtime, streaming: StreamingServer, log: Logger): Handlers<typeof RuntimeServiceService> {

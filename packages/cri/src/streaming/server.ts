@@ -26,20 +26,20 @@ export interface StreamingDeps {
 
 /** The limits of Kubernetes' own library for CRI streaming. */
 const TOKEN_TTL_MS = 60_000;
-const TOKENS_MAX = 1000;
+const MAX_TOKENS = 1000;
 const TOKEN_BYTES = 16;
 /**
  * Starts the server for exec, attach and port-forward, by SPDY or WebSocket. If `address` has no port, the system chooses one.
  */
 export async function createStreamingServer(deps: StreamingDeps, address: string): Promise<StreamingServer> {
-  const requestCache = new Map<string, { streamRequest: StreamRequest; expires_ms: number }>();
+  const requestCache = new Map<string, { streamRequest: StreamRequest; expiresMs: number }>();
   const sockets = new Set<Duplex>();
   const http = createServer((_request, response) => response.writeHead(400).end("an upgrade to SPDY or WebSocket is expected here\n"));
   const take = (request: IncomingMessage): StreamRequest | undefined => {
     const token = request.url?.split("?")[0]?.split("/").at(-1) ?? "";
     const entry = requestCache.get(token);
     requestCache.delete(token);
-    return entry && entry.expires_ms > deps.clock.monotonic() ? entry.streamRequest : undefined;
+    return entry && entry.expiresMs > deps.clock.monotonic() ? entry.streamRequest : undefined;
   };
   const connections = new ConnectionLimiter(http);
   http.on("upgrade", (request, socket, head) => {
@@ -65,9 +65,9 @@ export async function createStreamingServer(deps: StreamingDeps, address: string
   return {
     register(streamRequest) {
       const now = deps.clock.monotonic();
-      for (const [token, entry] of requestCache) if (entry.expires_ms <= now || requestCache.size >= TOKENS_MAX) requestCache.delete(token);
+      for (const [token, entry] of requestCache) if (entry.expiresMs <= now || requestCache.size >= MAX_TOKENS) requestCache.delete(token);
       const token = Buffer.from(deps.random.bytes(TOKEN_BYTES)).toString("hex");
-      requestCache.set(token, { streamRequest, expires_ms: now + TOKEN_TTL_MS });
+      requestCache.set(token, { streamRequest, expiresMs: now + TOKEN_TTL_MS });
       return `http://${host}:${bound}/${streamRequest.kind}/${token}`;
     },
     close() {

@@ -22,7 +22,7 @@ interface Config {
 type Done = (address: string | undefined) => void;
 
 /** Maximum number of clients. At the limit the table is cleared, and clients are added again when they connect. */
-const CLIENTS_MAX = 4_096;
+const MAX_CLIENTS = 4_096;
 /** The rules are resynced after this time, in case they were flushed or the last write failed. */
 const REFRESH_MS = 60_000;
 
@@ -45,7 +45,7 @@ export class ClientAliases implements SourceAddresses {
   private writing = false;
   /** Whether something changed during the current write, so that another one is needed. */
   private dirty = false;
-  private written_ms = Number.NEGATIVE_INFINITY;
+  private writtenMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ClientAliasesDeps, config: Config = {}) {
     this.deps = deps;
@@ -54,7 +54,7 @@ export class ClientAliases implements SourceAddresses {
   }
 
   of(client: string, done: Done): void {
-    if (this.deps.clock.monotonic() - this.written_ms >= REFRESH_MS) void this.write();
+    if (this.deps.clock.monotonic() - this.writtenMs >= REFRESH_MS) void this.write();
     if (this.state === "fails") return done(undefined);
     if (this.aliases.has(client)) return done(this.aliases.get(client));
     const alias = aliasOf(client);
@@ -74,7 +74,7 @@ export class ClientAliases implements SourceAddresses {
     while (this.dirty) {
       this.dirty = false;
       const waiting = this.waiting.splice(0);
-      if (this.aliases.size >= CLIENTS_MAX) this.aliases.clear();
+      if (this.aliases.size >= MAX_CLIENTS) this.aliases.clear();
       const next = new Map(this.aliases);
       for (const { client } of waiting) if (!next.has(client)) next.set(client, this.choose(client, next));
       await this.apply(next);
@@ -90,7 +90,7 @@ export class ClientAliases implements SourceAddresses {
 
   private async apply(aliases: ReadonlyMap<string, string | undefined>): Promise<void> {
     const { clock, log, nft, makeLocal } = this.deps;
-    this.written_ms = clock.monotonic();
+    this.writtenMs = clock.monotonic();
     const clients = [...aliases].flatMap(([client, alias]) => (alias && !this.inRanges(client) ? [[alias, client] as const] : []));
     const families = new Set([...(this.config.ranges ?? []), ...clients.map(([alias]) => alias)].map(familyOf));
     try {

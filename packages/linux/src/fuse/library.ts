@@ -75,8 +75,8 @@ export type Attributes = Record<
 /** The size of `struct stat`, and the offsets of its fields. */
 export const STAT = {
   ...(process.arch === "arm64"
-    ? { size_bytes: 128, mode: 16, nlink: 20, uid: 24, gid: 28, rdev: 32 }
-    : { size_bytes: 144, mode: 24, nlink: 16, uid: 28, gid: 32, rdev: 40 }),
+    ? { sizeBytes: 128, mode: 16, nlink: 20, uid: 24, gid: 28, rdev: 32 }
+    : { sizeBytes: 144, mode: 24, nlink: 16, uid: 28, gid: 32, rdev: 40 }),
   ino: 8,
   size: 48,
   blksize: 56,
@@ -86,18 +86,18 @@ export const STAT = {
   ctimeNs: 104,
 };
 
-const NS_PER_S = 1_000_000_000n;
+const NS_PER_SECOND = 1_000_000_000n;
 
 export function encodeStat(attributes: Partial<Attributes>): Buffer {
-  const stat = Buffer.allocUnsafe(STAT.size_bytes).fill(0);
+  const stat = Buffer.allocUnsafe(STAT.sizeBytes).fill(0);
   for (const field of ["mode", "nlink", "uid", "gid", "blksize"] as const) stat.writeUInt32LE(Number(attributes[field] ?? 0n), STAT[field]);
   for (const field of ["ino", "rdev", "size", "blocks"] as const)
     stat.writeBigUInt64LE(BigInt.asUintN(64, attributes[field] ?? 0n), STAT[field]);
   for (const field of ["atimeNs", "mtimeNs", "ctimeNs"] as const) {
-    const time_ns = attributes[field] ?? 0n;
-    const fraction_ns = ((time_ns % NS_PER_S) + NS_PER_S) % NS_PER_S; // never negative, even before 1970
-    stat.writeBigInt64LE((time_ns - fraction_ns) / NS_PER_S, STAT[field]);
-    stat.writeBigInt64LE(fraction_ns, STAT[field] + 8);
+    const timeNs = attributes[field] ?? 0n;
+    const fractionNs = ((timeNs % NS_PER_SECOND) + NS_PER_SECOND) % NS_PER_SECOND; // never negative, even before 1970
+    stat.writeBigInt64LE((timeNs - fractionNs) / NS_PER_SECOND, STAT[field]);
+    stat.writeBigInt64LE(fractionNs, STAT[field] + 8);
   }
   return stat;
 }

@@ -10,7 +10,7 @@ export const ROOT_INODE = 1;
 export interface CachedAttributes {
   attributes: Attributes;
   /** For how long the kernel may use the attributes, and the name of an entry, without asking again. */
-  cache_ms: number;
+  cacheMs: number;
 }
 
 /** The kernel counts one reference to the inode for each entry, and returns them with `forget`. */
@@ -59,7 +59,7 @@ const name: Field<ByteString> = { types: ["void *"], decode: ([text]) => copyFro
 const bytes: Field<Buffer> = { types: ["void *", "size_t"], decode: ([data, size]) => copyFrom(data as Pointer | null, Number(size)) };
 
 /** From struct fuse_file_info. */
-const FILE_INFO = { size_bytes: 64, flags: 0, fh: 16 };
+const FILE_INFO = { sizeBytes: 64, flags: 0, fh: 16 };
 const fileInfoField = (offset: number): Field<number> => ({
   types: ["void *"],
   decode: ([info]) => copyFrom(info as Pointer, offset + 4).readUInt32LE(offset),
@@ -91,7 +91,7 @@ const UTIME_OMIT = 2n ** 30n - 2n;
 const changes: Field<AttributeChanges> = {
   types: ["void *", "int"],
   decode([pointer, mask]) {
-    const stat = copyFrom(pointer as Pointer, STAT.size_bytes);
+    const stat = copyFrom(pointer as Pointer, STAT.sizeBytes);
     const has = (bits: number) => (Number(mask) & bits) !== 0;
     const time = (offset: number, set: number, now: number) => {
       if (has(now)) return [0n, UTIME_NOW];
@@ -109,22 +109,22 @@ const changes: Field<AttributeChanges> = {
 };
 
 /** Encodes struct fuse_entry_param. */
-function encodeEntry({ inode, attributes, cache_ms }: Entry): Buffer {
-  const entry = Buffer.allocUnsafe(16 + STAT.size_bytes + 16).fill(0);
+function encodeEntry({ inode, attributes, cacheMs }: Entry): Buffer {
+  const entry = Buffer.allocUnsafe(16 + STAT.sizeBytes + 16).fill(0);
   entry.writeBigUInt64LE(BigInt(inode));
   encodeStat(attributes).copy(entry, 16);
-  entry.writeDoubleLE(cache_ms / 1000, 16 + STAT.size_bytes);
-  entry.writeDoubleLE(cache_ms / 1000, 16 + STAT.size_bytes + 8);
+  entry.writeDoubleLE(cacheMs / 1000, 16 + STAT.sizeBytes);
+  entry.writeDoubleLE(cacheMs / 1000, 16 + STAT.sizeBytes + 8);
   return entry;
 }
 
 function encodeFileInfo(fh: number): Buffer {
-  const info = Buffer.alloc(FILE_INFO.size_bytes);
+  const info = Buffer.alloc(FILE_INFO.sizeBytes);
   info.writeUInt32LE(fh, FILE_INFO.fh);
   return info;
 }
 
-const NAME_MAX = 255;
+const MAX_NAME = 255;
 
 const reply = {
   none: (request: Pointer, _: undefined) => fuse.replyNone(request),
@@ -132,8 +132,8 @@ const reply = {
   entry: (request: Pointer, entry: Entry) => fuse.replyEntry(request, encodeEntry(entry)),
   created: (request: Pointer, file: Entry & { handle: number }) =>
     fuse.replyCreate(request, encodeEntry(file), encodeFileInfo(file.handle)),
-  attributes: (request: Pointer, { attributes, cache_ms }: CachedAttributes) =>
-    fuse.replyAttributes(request, encodeStat(attributes), cache_ms / 1000),
+  attributes: (request: Pointer, { attributes, cacheMs }: CachedAttributes) =>
+    fuse.replyAttributes(request, encodeStat(attributes), cacheMs / 1000),
   handle: (request: Pointer, fh: number) => fuse.replyOpen(request, encodeFileInfo(fh)),
   written: (request: Pointer, count: number) => fuse.replyWrite(request, count),
   data: (request: Pointer, data: Buffer) => fuse.replyBuffer(request, data, data.length),
@@ -142,7 +142,7 @@ const reply = {
     typeof value === "number" ? fuse.replyXattrSize(request, value) : fuse.replyBuffer(request, value, value.length),
 
   usage(request: Pointer, { bsize, blocks, bfree, bavail, files, ffree }: Usage) {
-    const statvfs = [bsize, bsize, blocks, bfree, bavail, files, ffree, ffree, 0, 0, NAME_MAX, 0, 0, 0];
+    const statvfs = [bsize, bsize, blocks, bfree, bavail, files, ffree, ffree, 0, 0, MAX_NAME, 0, 0, 0];
     fuse.replyStatfs(request, BigUint64Array.from(statvfs, BigInt));
   },
 

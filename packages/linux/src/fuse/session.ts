@@ -16,7 +16,7 @@ const IDLE_POLL_MS = 1000;
 const TURN_MS = 50;
 
 /** Callers can provoke unexpected errors, for example with an offset above 2^53, and must not be able to fill the log. */
-const LOGGED_ERRORS_MAX = 100;
+const MAX_LOGGED_ERRORS = 100;
 
 /** The offset of `want` in struct fuse_conn_info. */
 const WANTED_CAPABILITIES = 24;
@@ -80,13 +80,13 @@ async function receiveRequests(session: Pointer, fd: number, dispatcher: Dispatc
   const buffer = Buffer.alloc(64); // struct fuse_buf, whose memory libfuse allocates
   for (;;) {
     await pollInThread(pollfd, 1, IDLE_POLL_MS);
-    for (const end_ms = clock.monotonic() + TURN_MS; ; ) {
+    for (const endMs = clock.monotonic() + TURN_MS; ; ) {
       const size = fuse.sessionReceive(session, buffer);
       if (size === 0) return;
       if (size > 0) fuse.sessionProcess(session, buffer);
       else if (-size !== os.errno.EAGAIN && -size !== os.errno.EINTR) throw errnoException("read", size);
-      const left_ms = Math.floor(end_ms - clock.monotonic());
-      if (size < 0 || left_ms <= 0 || poll(pollfd, 1, dispatcher.pending > 0 ? 0 : left_ms) <= 0) break;
+      const leftMs = Math.floor(endMs - clock.monotonic());
+      if (size < 0 || leftMs <= 0 || poll(pollfd, 1, dispatcher.pending > 0 ? 0 : leftMs) <= 0) break;
     }
   }
 }
@@ -138,7 +138,7 @@ class Dispatcher {
 
   private fail(request: Pointer, error: unknown): void {
     const { errno } = error as NodeJS.ErrnoException;
-    if (errno === undefined && ++this.unexpectedErrors <= LOGGED_ERRORS_MAX) {
+    if (errno === undefined && ++this.unexpectedErrors <= MAX_LOGGED_ERRORS) {
       this.log.error("a file system operation failed unexpectedly", { error });
     }
     fuse.replyError(request, errno === undefined ? os.errno.EIO : -errno);

@@ -13,7 +13,7 @@ const SIOCSIFFLAGS = 0x8914;
 const AF_INET = 2;
 const SOCK_DGRAM = 2;
 const SOCK_CLOEXEC = 0x80000;
-const FRAME_BYTES_MAX = 65_536;
+const MAX_FRAME_BYTES = 65_536;
 
 /**
  * Returns the handler for frames that the kernel transmits on a TAP interface.
@@ -95,7 +95,7 @@ function read(descriptor: number, onFrame: (frame: Buffer) => void): Socket {
   const code = handle.open(descriptor);
   if (code !== 0) throw new Error(`could not read from a TAP interface (error ${code})`);
   const onread = {
-    buffer: Buffer.alloc(FRAME_BYTES_MAX),
+    buffer: Buffer.alloc(MAX_FRAME_BYTES),
     callback: (bytes: number, buffer: Uint8Array) => {
       onFrame(Buffer.from(buffer.subarray(0, bytes)));
       return true;

@@ -26,7 +26,7 @@ export interface SimResult {
   readonly terms: number;
 }
 
-const LOSSY = { loss: 0.05, duplication: 0.05, delay_steps_max: 6 };
+const LOSSY = { loss: 0.05, duplication: 0.05, maxDelaySteps: 6 };
 const HEAL_STEPS = 600;
 /** How many steps of the network take place during one tick of the nodes. */
 const STEPS_PER_TICK = 4;
@@ -66,7 +66,7 @@ class SimCluster {
       rules: options.rules ?? {},
       leaseReads: options.leaseReads ?? false,
       ackBeforeSync: options.ackBeforeSync ?? false,
-      append_bytes_max: options.storm ? 1 : 64,
+      maxAppendBytes: options.storm ? 1 : 64,
     };
     const hooks = {
       send: (m: Message) => this.network.send(m.from, m.to, m),
@@ -81,7 +81,7 @@ class SimCluster {
       return new SimMember(id, origin, memberOptions, hooks);
     });
     for (const m of this.members) {
-      m.disk.sync_steps_max = 4;
+      m.disk.maxSyncSteps = 4;
       m.start();
     }
   }

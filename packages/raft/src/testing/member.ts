@@ -25,7 +25,7 @@ export interface MemberOptions {
   /** An injected bug: votes and acknowledgments are sent before the fsync. */
   readonly ackBeforeSync: boolean;
   readonly leaseReads: boolean;
-  readonly append_bytes_max: number;
+  readonly maxAppendBytes: number;
 }
 
 export interface Hooks {
@@ -89,9 +89,9 @@ export class SimMember {
       entries,
       rules: this.options.rules,
       leaseReads: this.options.leaseReads,
-      append_bytes_max: this.options.append_bytes_max,
-      inflightMessages_max: 4,
-      applyPerReady_max: 3,
+      maxAppendBytes: this.options.maxAppendBytes,
+      maxInflightMessages: 4,
+      maxApplyPerReady: 3,
     });
   }
 

@@ -31,9 +31,9 @@ export class TranscriptCluster {
     switch (name) {
       case "cluster":
         this.options = {
-          inflightMessages_max: Number(options.get("inflight") ?? 256),
+          maxInflightMessages: Number(options.get("inflight") ?? 256),
           leaseReads: options.has("lease-reads"),
-          append_bytes_max: Number(options.get("append-bytes") ?? 1 << 20),
+          maxAppendBytes: Number(options.get("append-bytes") ?? 1 << 20),
         };
         this.create(id, Number(options.get("learners") ?? 0));
         break;

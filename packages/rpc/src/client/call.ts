@@ -4,7 +4,7 @@ import { Deframer, frame } from "../message-frames.ts";
 import { Code, decodeMessage, type Metadata, RpcError } from "../rpc-error.ts";
 import { type Connection, type OpenStream, type StreamHandler, UnsentError } from "./stream.ts";
 
-export const RESPONSE_BYTES_MAX = 1 << 30;
+export const MAX_RESPONSE_BYTES = 1 << 30;
 
 /** The request headers of a call. */
 export interface CallHead {
@@ -78,7 +78,7 @@ const metadataOf = (headers: Headers): Metadata =>
 /** Assembles response messages from DATA frames, and reads the call's status from the trailers. */
 class ResponseReader implements StreamHandler {
   private readonly events: CallEvents;
-  private readonly deframer = new Deframer(RESPONSE_BYTES_MAX);
+  private readonly deframer = new Deframer(MAX_RESPONSE_BYTES);
   private trailers: Headers | undefined;
   private httpStatus = "200";
   private broken: RpcError | undefined;

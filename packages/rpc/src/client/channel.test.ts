@@ -92,7 +92,7 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       assert.rejects(channel.call(KVService.range, request("refuse")), { code: Code.ABORTED, message: "größer 😀" }));
 
     test("a call without a response times out, and the next call succeeds", async () => {
-      await assert.rejects(channel.call(KVService.range, request("wait"), { timeout_ms: 50 }), { code: Code.DEADLINE_EXCEEDED });
+      await assert.rejects(channel.call(KVService.range, request("wait"), { timeoutMs: 50 }), { code: Code.DEADLINE_EXCEEDED });
       assert.equal((await channel.call(KVService.range, request("abc"))).count, 3);
     });
 
@@ -173,13 +173,13 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       });
       await new Promise<void>((resolve) => silentServer.listen(0, "127.0.0.1", resolve));
       const { port } = silentServer.address() as { port: number };
-      const guarded = open(port, { keepalive: { idle_ms: 20, timeout_ms: 50 } });
+      const guarded = open(port, { keepalive: { idleMs: 20, timeoutMs: 50 } });
       await assert.rejects(guarded.call(KVService.range, request("a")), {
         code: Code.UNAVAILABLE,
         message: "keepalive ping not acknowledged within 50 ms",
       });
-      const patient = open(running.port, { keepalive: { idle_ms: 20, timeout_ms: 60_000 } });
-      const waiting = patient.call(KVService.range, request("wait"), { timeout_ms: 300 });
+      const patient = open(running.port, { keepalive: { idleMs: 20, timeoutMs: 60_000 } });
+      const waiting = patient.call(KVService.range, request("wait"), { timeoutMs: 300 });
       await assert.rejects(waiting, { code: Code.DEADLINE_EXCEEDED }, "the connection stays open while pings are acknowledged");
       for (const each of [guarded, patient]) each.close();
       for (const socket of sockets) socket.destroy();

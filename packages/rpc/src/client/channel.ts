@@ -23,7 +23,7 @@ export interface ChannelOptions {
 
 export interface CallOptions {
   /** After this time the call fails with DEADLINE_EXCEEDED. */
-  timeout_ms?: number;
+  timeoutMs?: number;
   /** Value of the authorization header, such as "Bearer …". */
   authorization?: string | undefined;
   /** Replaces the channel's user agent, for callers that share a channel. */
@@ -47,9 +47,9 @@ interface Dialed {
 }
 
 /** Bounds the cache of heads. Hollow nodes need one for each method and each of up to 8,192 users on one channel. */
-const HEADS_MAX = 65_536;
+const MAX_HEADS = 65_536;
 /** The header grpc-timeout has at most eight digits. Longer timeouts are only enforced by the client. */
-const SENT_TIMEOUT_MS_MAX = 99_999_999;
+const MAX_SENT_TIMEOUT_MS = 99_999_999;
 
 /**
  * Makes calls to one gRPC server over a single HTTP/2 connection, which is opened when a call needs it. If the connection breaks,
@@ -138,12 +138,12 @@ export class Channel {
 
   /**
    * Resolves when the connection is established.
-   * @throws RpcError after at most `timeout_ms`. `isUnsent` is true for it
+   * @throws RpcError after at most `timeoutMs`. `isUnsent` is true for it
    */
-  async ready(timeout_ms: number): Promise<void> {
+  async ready(timeoutMs: number): Promise<void> {
     const { connection, ready } = this.connected();
     if (connection.established) return;
-    const timer = this.options.clock.setTimeout(() => connection.close(new Error(`no response within ${timeout_ms} ms`)), timeout_ms);
+    const timer = this.options.clock.setTimeout(() => connection.close(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
     await ready.promise.finally(() => timer.cancel());
   }
 
@@ -153,10 +153,10 @@ export class Channel {
 
   private start(method: { path: string }, options: CallOptions, events: CallEvents, traceparent?: string): OpenStream {
     const { connection } = this.connected();
-    const { timeout_ms, signal } = options;
+    const { timeoutMs, signal } = options;
     const cached = this.headOf(method.path, options);
     const head = traceparent === undefined ? cached : { path: cached.path, metadata: { ...cached.metadata, traceparent } };
-    if (timeout_ms === undefined && !signal) return connection.call(head, events);
+    if (timeoutMs === undefined && !signal) return connection.call(head, events);
     const activityCount = connection.activityCount;
     let deadlineError: RpcError | undefined;
     const stream = connection.call(head, {
@@ -169,14 +169,14 @@ export class Channel {
     });
     const abort = () => stream.cancel();
     const expire = () => {
-      deadlineError = new RpcError(Code.DEADLINE_EXCEEDED, `no response within ${timeout_ms} ms`);
+      deadlineError = new RpcError(Code.DEADLINE_EXCEEDED, `no response within ${timeoutMs} ms`);
       stream.cancel();
       // If the connection has received nothing since the call started, the peer may be dead, so later calls get a new connection.
       // A local peer can't vanish without closing its socket, but a Unix socket with TLS is a tunnel to another node.
       const isLocal = this.target.startsWith("unix:") && !this.options.tls;
       if (connection.activityCount === activityCount && !isLocal) connection.close(deadlineError);
     };
-    const timer = timeout_ms === undefined ? undefined : this.options.clock.setTimeout(expire, timeout_ms);
+    const timer = timeoutMs === undefined ? undefined : this.options.clock.setTimeout(expire, timeoutMs);
     signal?.addEventListener("abort", abort, { once: true });
     if (signal?.aborted) abort();
     return stream;
@@ -184,8 +184,8 @@ export class Channel {
 
   /** Callers use few different timeouts, so heads are cached, and with them their encoding. */
   private headOf(path: string, options: CallOptions): CallHead {
-    const { timeout_ms, authorization = "", userAgent = this.options.userAgent } = options;
-    const timeout = timeout_ms === undefined || timeout_ms > SENT_TIMEOUT_MS_MAX ? "" : `${Math.ceil(timeout_ms)}m`;
+    const { timeoutMs, authorization = "", userAgent = this.options.userAgent } = options;
+    const timeout = timeoutMs === undefined || timeoutMs > MAX_SENT_TIMEOUT_MS ? "" : `${Math.ceil(timeoutMs)}m`;
     const key = `${path} ${timeout} ${authorization} ${userAgent} ${options.impersonation ? Object.values(options.impersonation) : ""}`;
     let head = this.heads.get(key);
     if (!head) {
@@ -194,7 +194,7 @@ export class Channel {
       if (userAgent !== undefined) metadata["user-agent"] = userAgent;
       if (authorization !== "") metadata["authorization"] = authorization;
       head = { path, metadata };
-      if (this.heads.size >= HEADS_MAX) this.heads.clear();
+      if (this.heads.size >= MAX_HEADS) this.heads.clear();
       this.heads.set(key, head);
     }
     return head;

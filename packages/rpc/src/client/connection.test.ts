@@ -172,7 +172,7 @@ test("calls are batched until the end of the event loop turn, but a batch of six
     await sendRequests(3);
     await until(() => frames.filter(([type]) => type === FRAME.headers).length === 3);
     await sendRequests(15);
-    assert.ok(connection.unsent_bytes > 0);
+    assert.ok(connection.unsentBytes > 0);
     await sendRequests(1);
-    assert.equal(connection.unsent_bytes, 0);
+    assert.equal(connection.unsentBytes, 0);
   }));

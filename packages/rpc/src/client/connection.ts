@@ -2,9 +2,9 @@ import type { Socket } from "node:net";
 import { ConnectionError, ERROR, FLAG, FRAME, frameHeader, frameOf, numberFrame } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import { Incoming } from "../http2/incoming.ts";
-import { RECEIVE_WINDOW_BYTES, UNSENT_BYTES_MAX } from "../http2/limits.ts";
+import { MAX_UNSENT_BYTES, RECEIVE_WINDOW_BYTES } from "../http2/limits.ts";
 import { creditDue, type Receiver } from "../http2/payloads.ts";
-import { DEFAULT_FRAME_BYTES_MAX, DEFAULT_WINDOW_BYTES, SETTING, type Setting, WINDOW_BYTES_MAX } from "../http2/settings.ts";
+import { DEFAULT_MAX_FRAME_BYTES, DEFAULT_WINDOW_BYTES, MAX_WINDOW_BYTES, SETTING, type Setting } from "../http2/settings.ts";
 import { writeChunks } from "../http2/write-chunks.ts";
 import { type CallEvents, type CallHead, callOverHttp2 } from "./call.ts";
 import { CLIENT_PREFACE, INCOMING_LIMITS } from "./preface.ts";
@@ -19,7 +19,7 @@ import {
   UnsentError,
 } from "./stream.ts";
 
-const STREAM_ID_MAX = 0x7fffffff;
+const MAX_STREAM_ID = 0x7fffffff;
 /** With at most this many open streams, data is flushed almost immediately, because there is little to batch it with. */
 const EAGER_FLUSH_STREAMS = 2;
 /** A batch of this many new calls is flushed early, so that the peer can process it while this process prepares the next. */
@@ -49,18 +49,18 @@ export class Http2Connection implements Connection {
     pong: () => this.pings.shift()?.(),
   });
   private readonly events: ConnectionEvents;
-  private readonly received: Receiver = { uncredited_bytes: 0 };
+  private readonly received: Receiver = { uncreditedBytes: 0 };
   private readonly streams = new Map<number, ClientStream>();
   /** Streams queued because of the peer's SETTINGS_MAX_CONCURRENT_STREAMS. */
   private readonly waiting: ClientStream[] = [];
   private readonly pings: (() => void)[] = [];
   private nextId = 1;
-  private window_bytes = DEFAULT_WINDOW_BYTES;
-  private streamWindow_bytes = DEFAULT_WINDOW_BYTES;
-  private frame_bytes_max = DEFAULT_FRAME_BYTES_MAX;
+  private windowBytes = DEFAULT_WINDOW_BYTES;
+  private streamWindowBytes = DEFAULT_WINDOW_BYTES;
+  private maxFrameBytes = DEFAULT_MAX_FRAME_BYTES;
   private streamsMax = Number.POSITIVE_INFINITY;
   private out: Buffer[] = [];
-  private out_bytes = 0;
+  private outBytes = 0;
   /** Callbacks for when the bytes in `out` have been sent. */
   private onFlushed: (() => void)[] = [];
   private flushing = false;
@@ -87,7 +87,7 @@ export class Http2Connection implements Connection {
   }
 
   get usable(): boolean {
-    return this.shutdownReason === undefined && this.nextId < STREAM_ID_MAX;
+    return this.shutdownReason === undefined && this.nextId < MAX_STREAM_ID;
   }
 
   call(head: CallHead, events: CallEvents): OpenStream {
@@ -123,8 +123,8 @@ export class Http2Connection implements Connection {
   }
 
   /** The number of bytes that have not been handed to the operating system yet. */
-  get unsent_bytes(): number {
-    return this.socket.writableLength + this.out_bytes;
+  get unsentBytes(): number {
+    return this.socket.writableLength + this.outBytes;
   }
 
   cancel(stream: ClientStream): void {
@@ -141,13 +141,13 @@ export class Http2Connection implements Connection {
   pump(stream: ClientStream): void {
     const { unsent } = stream;
     for (let next = unsent[0]; next; next = unsent[0]) {
-      const allowed = Math.min(next.bytes.length, stream.window_bytes, this.window_bytes, this.frame_bytes_max);
+      const allowed = Math.min(next.bytes.length, stream.windowBytes, this.windowBytes, this.maxFrameBytes);
       if (allowed <= 0 && next.bytes.length > 0) return;
       const fits = allowed === next.bytes.length;
       this.send(frameHeader(FRAME.data, fits && next.end ? FLAG.endStream : 0, stream.id, allowed), next.bytes.subarray(0, allowed));
-      stream.window_bytes -= allowed;
-      stream.unsent_bytes -= allowed;
-      this.window_bytes -= allowed;
+      stream.windowBytes -= allowed;
+      stream.unsentBytes -= allowed;
+      this.windowBytes -= allowed;
       if (!fits) next.bytes = next.bytes.subarray(allowed);
       else {
         unsent.shift();
@@ -165,7 +165,7 @@ export class Http2Connection implements Connection {
   private openStream(stream: ClientStream): void {
     stream.id = this.nextId;
     this.nextId += 2;
-    stream.window_bytes = this.streamWindow_bytes;
+    stream.windowBytes = this.streamWindowBytes;
     this.streams.set(stream.id, stream);
     this.send(frameOf(FRAME.headers, FLAG.endHeaders, stream.id, stream.headers));
     this.pump(stream);
@@ -183,7 +183,7 @@ export class Http2Connection implements Connection {
     if (this.closed) return;
     for (const piece of pieces) {
       this.out.push(piece);
-      this.out_bytes += piece.length;
+      this.outBytes += piece.length;
     }
     if (this.flushing) return;
     this.flushing = true;
@@ -194,14 +194,14 @@ export class Http2Connection implements Connection {
   private flush(): void {
     this.flushing = false;
     this.batchedStreams = 0;
-    const { out, out_bytes, onFlushed } = this;
+    const { out, outBytes, onFlushed } = this;
     if (this.closed || out.length === 0) return;
     this.out = [];
-    this.out_bytes = 0;
+    this.outBytes = 0;
     this.updateRef();
-    if (onFlushed.length === 0) return void writeChunks(this.socket, out, out_bytes);
+    if (onFlushed.length === 0) return void writeChunks(this.socket, out, outBytes);
     this.onFlushed = [];
-    writeChunks(this.socket, out, out_bytes, () => {
+    writeChunks(this.socket, out, outBytes, () => {
       for (const each of onFlushed) each();
     });
   }
@@ -250,30 +250,30 @@ export class Http2Connection implements Connection {
   private settings(settings: readonly Setting[]): void {
     for (const [setting, value] of settings) {
       if (setting === SETTING.maxConcurrentStreams) this.streamsMax = Math.max(1, value);
-      else if (setting === SETTING.maxFrameSize) this.frame_bytes_max = value;
+      else if (setting === SETTING.maxFrameSize) this.maxFrameBytes = value;
       else if (setting === SETTING.initialWindowSize) {
         // Open streams get the difference, which may make their window negative (§6.9.2).
-        for (const stream of this.streams.values()) stream.window_bytes += value - this.streamWindow_bytes;
-        this.streamWindow_bytes = value;
+        for (const stream of this.streams.values()) stream.windowBytes += value - this.streamWindowBytes;
+        this.streamWindowBytes = value;
       }
     }
     for (const stream of this.streams.values()) this.pump(stream);
   }
 
   private sendAck(ack: Buffer): void {
-    if (this.socket.writableLength > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
+    if (this.socket.writableLength > MAX_UNSENT_BYTES) throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
     this.send(ack);
   }
 
   private windowUpdate(id: number, more: number): void {
     const stream = this.streams.get(id);
     if (stream) {
-      stream.window_bytes += more;
-      if (more === 0 || stream.window_bytes > WINDOW_BYTES_MAX) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+      stream.windowBytes += more;
+      if (more === 0 || stream.windowBytes > MAX_WINDOW_BYTES) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
       this.pump(stream);
     } else if (id === 0) {
-      this.window_bytes += more;
-      if (more === 0 || this.window_bytes > WINDOW_BYTES_MAX) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+      this.windowBytes += more;
+      if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
       for (const each of this.streams.values()) if (each.unsent.length > 0) this.pump(each);
     }
   }

@@ -22,7 +22,7 @@ type Stream = grpc.ClientDuplexStream<Buffer, Buffer>;
  * `events.onClose` and every `onFlushed` callback are called exactly once.
  */
 export class GrpcJsCall implements OpenStream {
-  waiting_bytes = 0;
+  waitingBytes = 0;
   private readonly head: CallHead;
   private readonly events: CallEvents;
   private readonly owner: CallOwner;
@@ -56,11 +56,11 @@ export class GrpcJsCall implements OpenStream {
     const message = (onFlushed ? Buffer.from(framed) : framed).subarray(FRAME_HEADER_BYTES);
     const written = () => {
       if (!this.unwritten.delete(written)) return;
-      this.waiting_bytes -= framed.length;
+      this.waitingBytes -= framed.length;
       onFlushed?.();
     };
     this.unwritten.add(written);
-    this.waiting_bytes += framed.length;
+    this.waitingBytes += framed.length;
     this.withStream((stream) => {
       if (framed.length > 0) stream.write(message, written);
       else written();

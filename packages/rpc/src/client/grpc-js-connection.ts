@@ -5,7 +5,7 @@ import { fromGrpcJs } from "../grpc-js/metadata.ts";
 import { frame } from "../message-frames.ts";
 import { Code, RpcError } from "../rpc-error.ts";
 import { shortPath } from "../unix-path.ts";
-import { type CallEvents, type CallHead, RESPONSE_BYTES_MAX } from "./call.ts";
+import { type CallEvents, type CallHead, MAX_RESPONSE_BYTES } from "./call.ts";
 import { GrpcJsCall } from "./grpc-js-call.ts";
 import { hostOf, isSecure, portOf, startTls, type TlsOptions, urlOf } from "./socket.ts";
 import { type Connection, type ConnectionEvents, type Dial, type OpenStream, UnsentError } from "./stream.ts";
@@ -46,14 +46,14 @@ class GrpcJsConnection implements Connection {
   private shutdownReason: Error | undefined;
   private closed = false;
 
-  constructor(url: URL, tls: TlsOptions | undefined, events: ConnectionEvents, response_bytes_max: number) {
+  constructor(url: URL, tls: TlsOptions | undefined, events: ConnectionEvents, maxResponseBytes: number) {
     this.events = events;
     this.target = targetOf(url);
     loadGrpcJs()
       .then((library) => {
         if (this.closed) return;
         const credentials = credentialsOf(library, isSecure(url, tls), (socket) => this.adopt(socket, url, tls));
-        const options = { ...CHANNEL_OPTIONS, "grpc.max_receive_message_length": response_bytes_max };
+        const options = { ...CHANNEL_OPTIONS, "grpc.max_receive_message_length": maxResponseBytes };
         const client = new library.Client(this.target.name, credentials, options);
         this.loaded = { library, client };
         client.getChannel().getConnectivityState(true);
@@ -202,9 +202,9 @@ function credentialsOf(library: GrpcJs, secure: boolean, adopt: (socket: Socket)
 
 /**
  * Returns a function that opens connections with grpc-js.
- * @param response_bytes_max should be small if the server is not trusted
+ * @param maxResponseBytes should be small if the server is not trusted
  */
 export const grpcJsDial =
-  (response_bytes_max = RESPONSE_BYTES_MAX): Dial =>
+  (maxResponseBytes = MAX_RESPONSE_BYTES): Dial =>
   (target, tls, events) =>
-    new GrpcJsConnection(urlOf(target), tls, events, response_bytes_max);
+    new GrpcJsConnection(urlOf(target), tls, events, maxResponseBytes);

@@ -3,25 +3,25 @@ import type { Connection } from "./stream.ts";
 
 export interface KeepaliveOptions {
   /** Idle time after which a ping is sent. */
-  idle_ms: number;
+  idleMs: number;
   /** The connection is closed if the ping isn't acknowledged within this time. */
-  timeout_ms: number;
+  timeoutMs: number;
 }
 
 /** Closes the connection if the peer is dead, for example after a power failure. Returns a function that stops the checks. */
-export function keepAlive(connection: Connection, clock: Clock, { idle_ms, timeout_ms }: KeepaliveOptions): () => void {
+export function keepAlive(connection: Connection, clock: Clock, { idleMs, timeoutMs }: KeepaliveOptions): () => void {
   let activityCount = connection.activityCount;
   let timeout: Timer | undefined;
   const timer = clock.setInterval(() => {
     const idle = connection.activityCount === activityCount;
     activityCount = connection.activityCount;
     if (!idle || timeout) return;
-    timeout = clock.setTimeout(() => connection.close(new Error(`keepalive ping not acknowledged within ${timeout_ms} ms`)), timeout_ms);
+    timeout = clock.setTimeout(() => connection.close(new Error(`keepalive ping not acknowledged within ${timeoutMs} ms`)), timeoutMs);
     connection.ping(() => {
       timeout?.cancel();
       timeout = undefined;
     });
-  }, idle_ms);
+  }, idleMs);
   return () => {
     timer.cancel();
     timeout?.cancel();

@@ -6,12 +6,12 @@ import { DEFAULT_WINDOW_BYTES, SETTING, settingsFrame } from "../http2/settings.
  * The server may not use a dynamic header table. So equal header blocks always mean the same, and the decoder can cache the
  * frequent ones.
  */
-export const INCOMING_LIMITS = { frame_bytes_max: 1 << 20, table_bytes_max: 0, block_bytes_max: 256 << 10, headers_bytes_max: 256 << 10 };
+export const INCOMING_LIMITS = { maxFrameBytes: 1 << 20, maxTableBytes: 0, maxBlockBytes: 256 << 10, maxHeadersBytes: 256 << 10 };
 const SETTINGS = settingsFrame([
-  [SETTING.headerTableSize, INCOMING_LIMITS.table_bytes_max],
+  [SETTING.headerTableSize, INCOMING_LIMITS.maxTableBytes],
   [SETTING.enablePush, 0],
   [SETTING.initialWindowSize, RECEIVE_WINDOW_BYTES],
-  [SETTING.maxFrameSize, INCOMING_LIMITS.frame_bytes_max],
+  [SETTING.maxFrameSize, INCOMING_LIMITS.maxFrameBytes],
 ]);
 
 /** The client connection preface: the magic string and SETTINGS, followed by a WINDOW_UPDATE for the connection. */

@@ -2,7 +2,7 @@ import type { RpcError } from "../rpc-error.ts";
 import type { OpenStream } from "./stream.ts";
 
 /** Above this many buffered messages, the stream is paused until they have been consumed. */
-const BUFFERED_MAX = 64;
+const MAX_BUFFERED = 64;
 
 export interface QueueEvents<R> {
   onMessage(response: R): void;
@@ -21,7 +21,7 @@ export async function* queued<R>(
   let wake = () => {};
   const stream = start({
     onMessage(response) {
-      if (waiting.push(response) > BUFFERED_MAX) stream.pause();
+      if (waiting.push(response) > MAX_BUFFERED) stream.pause();
       wake();
     },
     onClose(error) {

@@ -32,7 +32,7 @@ export function urlOf(target: string): URL {
   return new URL(path === undefined ? target : `unix://${path.split("/").map(encodeURIComponent).join("/")}`);
 }
 
-const CONTEXTS_MAX = 8;
+const MAX_CONTEXTS = 8;
 const contexts = new Map<string, SecureContext>();
 
 /**
@@ -44,7 +44,7 @@ function contextOf({ ca, cert, key, minVersion }: TlsOptions): SecureContext {
   const known = contexts.get(id);
   if (known) return known;
   // Certificates are rotated, so the oldest context is evicted.
-  if (contexts.size >= CONTEXTS_MAX) deleteOldest(contexts);
+  if (contexts.size >= MAX_CONTEXTS) deleteOldest(contexts);
   const context = createSecureContext({ ca, cert, key, minVersion });
   contexts.set(id, context);
   return context;

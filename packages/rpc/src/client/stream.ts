@@ -42,7 +42,7 @@ export interface StreamHandler {
 /** One request and its response. */
 export interface OpenStream {
   /** Number of written bytes that are still buffered in this process. */
-  readonly waiting_bytes: number;
+  readonly waitingBytes: number;
   /** Sends bytes. `onFlushed` is called when the buffer may be reused, because it has been sent or never will be. */
   write(bytes: Buffer, end: boolean, onFlushed?: () => void): void;
   cancel(): void;
@@ -69,11 +69,11 @@ export class ClientStream implements OpenStream, Receiver {
   readonly headers: Buffer;
   handler: StreamHandler;
   /** How many bytes the peer's flow-control window still allows. */
-  window_bytes = 0;
-  uncredited_bytes = 0;
+  windowBytes = 0;
+  uncreditedBytes = 0;
   /** Data blocked by flow control. */
   readonly unsent: { bytes: Buffer; end: boolean; onFlushed: (() => void) | undefined }[] = [];
-  unsent_bytes = 0;
+  unsentBytes = 0;
   private readonly connection: Http2Connection;
   private paused = false;
   private closed = false;
@@ -84,14 +84,14 @@ export class ClientStream implements OpenStream, Receiver {
     this.handler = handler;
   }
 
-  get waiting_bytes(): number {
-    return this.unsent_bytes + this.connection.unsent_bytes;
+  get waitingBytes(): number {
+    return this.unsentBytes + this.connection.unsentBytes;
   }
 
   write(bytes: Buffer, end: boolean, onFlushed?: () => void): void {
     if (this.closed) return onFlushed?.();
     this.unsent.push({ bytes, end, onFlushed });
-    this.unsent_bytes += bytes.length;
+    this.unsentBytes += bytes.length;
     if (this.id !== 0) this.connection.pump(this);
   }
 
@@ -111,7 +111,7 @@ export class ClientStream implements OpenStream, Receiver {
 
   /** Counts received bytes and allows the peer to send more, unless the stream is paused. */
   receive(bytes: number): void {
-    if (this.paused) this.uncredited_bytes += bytes;
+    if (this.paused) this.uncreditedBytes += bytes;
     else this.connection.credit(this.id, this, bytes);
   }
 

@@ -9,13 +9,13 @@ export type OnFrame = (type: number, flags: number, stream: number, payload: Buf
  */
 export class FrameReader {
   private readonly onFrame: OnFrame;
-  private readonly payload_bytes_max: number;
+  private readonly maxPayloadBytes: number;
   /** An incomplete frame. The buffer holds only the frame header at first, and the full frame once its length is known. */
   private partial: Buffer | undefined;
   private filled = 0;
 
-  constructor(payload_bytes_max: number, onFrame: OnFrame) {
-    this.payload_bytes_max = payload_bytes_max;
+  constructor(maxPayloadBytes: number, onFrame: OnFrame) {
+    this.maxPayloadBytes = maxPayloadBytes;
     this.onFrame = onFrame;
   }
 
@@ -58,7 +58,7 @@ export class FrameReader {
    */
   private size(bytes: Buffer, at: number): number {
     const length = (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
-    if (length > this.payload_bytes_max) throw new ConnectionError(ERROR.frameSize, `a frame of ${length} bytes`);
+    if (length > this.maxPayloadBytes) throw new ConnectionError(ERROR.frameSize, `a frame of ${length} bytes`);
     return HEADER_BYTES + length;
   }
 

@@ -13,12 +13,12 @@ export type OnBlock = (stream: number, flags: number, block: Buffer) => void;
  * 2. The size of an incomplete block is limited. Empty frames count as well, so that their number is limited, too.
  */
 export class HeaderBlocks {
-  private readonly block_bytes_max: number;
+  private readonly maxBlockBytes: number;
   private readonly onBlock: OnBlock;
   private open: { stream: number; flags: number; parts: Buffer[]; bytes: number } | undefined;
 
-  constructor(block_bytes_max: number, onBlock: OnBlock) {
-    this.block_bytes_max = block_bytes_max;
+  constructor(maxBlockBytes: number, onBlock: OnBlock) {
+    this.maxBlockBytes = maxBlockBytes;
     this.onBlock = onBlock;
   }
 
@@ -59,6 +59,6 @@ export class HeaderBlocks {
   }
 
   private checkSize(bytes: number): void {
-    if (bytes > this.block_bytes_max) throw new ConnectionError(ERROR.enhanceYourCalm, "header block too large");
+    if (bytes > this.maxBlockBytes) throw new ConnectionError(ERROR.enhanceYourCalm, "header block too large");
   }
 }

@@ -6,21 +6,21 @@ export type Headers = Readonly<Record<string, string>>;
 
 export interface DecoderLimits {
   /** The size of the dynamic table that SETTINGS_HEADER_TABLE_SIZE allows the peer. */
-  readonly table_bytes_max: number;
+  readonly maxTableBytes: number;
   /** Limits the decoded headers of one block, with 32 bytes added for each. A few indexed bytes can mean very long values. */
-  readonly headers_bytes_max: number;
+  readonly maxHeadersBytes: number;
   /** Limits the number of headers in one block. A header may take one byte to send and a hundred to keep. */
-  readonly headers_max?: number;
+  readonly maxHeaders?: number;
 }
 
 const ENTRY_OVERHEAD_BYTES = 32;
 /** How many decoded blocks are cached, since most calls repeat the same few requests and responses. */
-const CACHED_BLOCKS_MAX = 8;
-const CACHED_BLOCK_BYTES_MAX = 512;
+const MAX_CACHED_BLOCKS = 8;
+const MAX_CACHED_BLOCK_BYTES = 512;
 
 /**
  * Decodes the header blocks of one direction of a connection (RFC 7541). Each block may depend on earlier ones. Invariants:
- * 1. `table_bytes` is the size of all entries in the table, and never exceeds the limit.
+ * 1. `tableBytes` is the size of all entries in the table, and never exceeds the limit.
  * 2. The cached blocks are valid as long as the table doesn't change.
  */
 export class HpackDecoder {
@@ -28,14 +28,14 @@ export class HpackDecoder {
   private readonly reader = new HpackReader();
   /** The dynamic table, with the newest entry last. */
   private readonly table: Entry[] = [];
-  private table_bytes = 0;
-  private table_bytes_max: number;
+  private tableBytes = 0;
+  private maxTableBytes: number;
   /** Cached blocks that didn't change the table, with the newest first. Every change of the table empties the cache. */
   private cache: { readonly text: string; readonly headers: Headers }[] = [];
 
   constructor(limits: DecoderLimits) {
     this.limits = limits;
-    this.table_bytes_max = limits.table_bytes_max;
+    this.maxTableBytes = limits.maxTableBytes;
   }
 
   /**
@@ -44,7 +44,7 @@ export class HpackDecoder {
    */
   decode(block: Buffer): Headers {
     // A string is a cheaper copy than a buffer, which the garbage collector has to track outside of the heap.
-    const text = block.length <= CACHED_BLOCK_BYTES_MAX ? block.toString("latin1") : undefined;
+    const text = block.length <= MAX_CACHED_BLOCK_BYTES ? block.toString("latin1") : undefined;
     for (const known of this.cache) if (known.text === text) return known.headers;
     const { headers, pure } = this.read(block);
     if (!pure) this.cache.length = 0;
@@ -53,7 +53,7 @@ export class HpackDecoder {
   }
 
   private addToCache(text: string, headers: Headers): void {
-    if (this.cache.length === CACHED_BLOCKS_MAX) this.cache.pop();
+    if (this.cache.length === MAX_CACHED_BLOCKS) this.cache.pop();
     this.cache.unshift({ text, headers });
   }
 
@@ -63,7 +63,7 @@ export class HpackDecoder {
     const headers: Record<string, string> = Object.create(null);
     let pure = true;
     let bytes = 0;
-    let left = this.limits.headers_max ?? Number.POSITIVE_INFINITY;
+    let left = this.limits.maxHeaders ?? Number.POSITIVE_INFINITY;
     reader.begin(block);
     while (!reader.done) {
       const first = reader.next;
@@ -84,7 +84,7 @@ export class HpackDecoder {
       }
       const [name, value] = entry;
       bytes += sizeOf(entry);
-      if (bytes > this.limits.headers_bytes_max) malformed("the headers are too large");
+      if (bytes > this.limits.maxHeadersBytes) malformed("the headers are too large");
       if (--left < 0) malformed("too many headers");
       const before = headers[name];
       headers[name] = before === undefined ? value : `${before}, ${value}`;
@@ -97,29 +97,29 @@ export class HpackDecoder {
     return entry ?? malformed(`no header has the index ${index}`);
   }
 
-  private literal(prefix_bits: number): Entry {
-    const index = this.reader.integer(prefix_bits);
+  private literal(prefixBits: number): Entry {
+    const index = this.reader.integer(prefixBits);
     const name = index === 0 ? this.reader.string() : this.entry(index)[0];
     return [name, this.reader.string()];
   }
 
   private add(entry: Entry): void {
     this.table.push(entry);
-    this.table_bytes += sizeOf(entry);
+    this.tableBytes += sizeOf(entry);
     this.evict();
   }
 
-  private resize(bytes_max: number): void {
-    if (bytes_max > this.limits.table_bytes_max) malformed("the table may not be that large");
-    this.table_bytes_max = bytes_max;
+  private resize(maxBytes: number): void {
+    if (maxBytes > this.limits.maxTableBytes) malformed("the table may not be that large");
+    this.maxTableBytes = maxBytes;
     this.evict();
   }
 
   private evict(): void {
-    while (this.table_bytes > this.table_bytes_max) {
+    while (this.tableBytes > this.maxTableBytes) {
       const oldest = this.table.shift();
       if (!oldest) return;
-      this.table_bytes -= sizeOf(oldest);
+      this.tableBytes -= sizeOf(oldest);
     }
   }
 }

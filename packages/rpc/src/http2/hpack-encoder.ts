@@ -31,8 +31,8 @@ export function encodeHeaders(headers: Readonly<Record<string, string>>): Buffer
  * Encodes an integer (§5.1). A small one fits into the last bits of `first`. Otherwise the rest follows in groups of seven bits,
  * the lowest first.
  */
-function integer(first: number, prefix_bits: number, value: number): number[] {
-  const mask = 2 ** prefix_bits - 1;
+function integer(first: number, prefixBits: number, value: number): number[] {
+  const mask = 2 ** prefixBits - 1;
   if (value < mask) return [first | value];
   const bytes = [first | mask];
   let rest = value - mask;

@@ -1,9 +1,9 @@
 import { ConnectionError, ERROR } from "./frames.ts";
 import { decodeHuffman } from "./huffman.ts";
 
-const INTEGER_MAX = 0xffffffff;
+const MAX_INTEGER = 0xffffffff;
 /** Limits the bytes that follow the first one of an integer. Otherwise it could have any number of leading zeros. */
-const INTEGER_BYTES_MAX = 5;
+const MAX_INTEGER_BYTES = 5;
 
 /** @throws ConnectionError always */
 export function malformed(what: string): never {
@@ -30,17 +30,17 @@ export class HpackReader {
   }
 
   /**
-   * Reads an integer whose first part is in the last `prefix_bits` bits of the next byte (§5.1).
+   * Reads an integer whose first part is in the last `prefixBits` bits of the next byte (§5.1).
    * @throws ConnectionError
    */
-  integer(prefix_bits: number): number {
-    const mask = 2 ** prefix_bits - 1;
+  integer(prefixBits: number): number {
+    const mask = 2 ** prefixBits - 1;
     let value = this.byte() & mask;
     if (value < mask) return value;
-    for (let i = 0, scale = 1; i < INTEGER_BYTES_MAX; i++, scale *= 128) {
+    for (let i = 0, scale = 1; i < MAX_INTEGER_BYTES; i++, scale *= 128) {
       const byte = this.byte();
       value += (byte & 127) * scale;
-      if (value > INTEGER_MAX) break;
+      if (value > MAX_INTEGER) break;
       if (byte < 128) return value;
     }
     return malformed("an integer is too large");

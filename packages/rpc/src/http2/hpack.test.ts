@@ -13,10 +13,10 @@ import { settingsFrame } from "./settings.ts";
 import { FIRST_DYNAMIC, STATIC_TABLE } from "./static-table.ts";
 
 const TABLE_BYTES = 4096;
-const HEADERS_BYTES_MAX = 64 << 10;
+const MAX_HEADERS_BYTES = 64 << 10;
 /** Decodes the header blocks of one connection, which are given as bytes or in hexadecimal. */
-function decode(blocks: readonly (string | Buffer)[], table_bytes_max = TABLE_BYTES): Record<string, string>[] {
-  const decoder = new HpackDecoder({ table_bytes_max, headers_bytes_max: HEADERS_BYTES_MAX });
+function decode(blocks: readonly (string | Buffer)[], maxTableBytes = TABLE_BYTES): Record<string, string>[] {
+  const decoder = new HpackDecoder({ maxTableBytes, maxHeadersBytes: MAX_HEADERS_BYTES });
   return blocks.map((block) => ({ ...decoder.decode(typeof block === "string" ? Buffer.from(block.replaceAll(" ", ""), "hex") : block) }));
 }
 const compression = { name: "ConnectionError", code: 9, message: /^HTTP\/2: HPACK: / };
@@ -72,7 +72,7 @@ test("the table drops its oldest entries for new ones, and never exceeds its lim
 test("the values of repeated headers are joined, and names such as __proto__ have no special meaning", () => {
   const twice = Buffer.concat(["1", "2"].map((value) => literal(LITERAL.plain, "x", value)));
   assert.deepEqual(decode([twice]), [{ x: "1, 2" }]);
-  const decoder = new HpackDecoder({ table_bytes_max: 0, headers_bytes_max: HEADERS_BYTES_MAX });
+  const decoder = new HpackDecoder({ maxTableBytes: 0, maxHeadersBytes: MAX_HEADERS_BYTES });
   const odd = decoder.decode(encodeHeaders(Object.fromEntries([["__proto__", "p"]])));
   assert.deepEqual([Object.getPrototypeOf(odd), Object.entries(odd)], [null, [["__proto__", "p"]]]);
 });
@@ -104,9 +104,9 @@ test("rejects an HPACK bomb", () => {
 
 test("arbitrary bytes decode to headers or throw", () => {
   fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 200 }), fc.constantFrom(0, TABLE_BYTES), (bytes, table_bytes_max) => {
+    fc.property(fc.uint8Array({ maxLength: 200 }), fc.constantFrom(0, TABLE_BYTES), (bytes, maxTableBytes) => {
       try {
-        decode([Buffer.from(bytes)], table_bytes_max);
+        decode([Buffer.from(bytes)], maxTableBytes);
       } catch (error) {
         assert.match((error as Error).message, compression.message);
       }
@@ -137,7 +137,7 @@ test("the output of Node's encoder is decoded, including Huffman codes", async (
   );
   const seen: Record<string, string>[] = [];
   const server = createServer((socket) => {
-    const decoder = new HpackDecoder({ table_bytes_max: 0, headers_bytes_max: HEADERS_BYTES_MAX });
+    const decoder = new HpackDecoder({ maxTableBytes: 0, maxHeadersBytes: MAX_HEADERS_BYTES });
     const frames = new FrameReader(1 << 20, (type, flags, _stream, payload) => {
       if (type !== FRAME.headers) return;
       assert.ok(flags & FLAG.endHeaders);

@@ -15,7 +15,7 @@ const BITS = `
 30`;
 const END = 256;
 const SHORTEST_BITS = 5;
-const PADDING_BITS_MAX = 7;
+const MAX_PADDING_BITS = 7;
 
 /**
  * The decoding tree. Each inner node has two numbers, one for the bit 0 and one for the bit 1. A positive number is the position
@@ -49,23 +49,23 @@ export function decodeHuffman(bytes: Uint8Array, from: number, to: number): stri
   const out = Buffer.allocUnsafe(Math.floor(((to - from) * 8) / SHORTEST_BITS));
   let size = 0;
   let node = 0;
-  let pending_bits = 0;
+  let pendingBits = 0;
   let ones = true;
   for (let at = from; at < to; at++) {
     const byte = bytes[at]!;
     for (let bit = 7; bit >= 0; bit--) {
       const side = (byte >> bit) & 1;
-      pending_bits++;
+      pendingBits++;
       ones &&= side === 1;
       node = TREE[node + side]!;
       if (node >= 0) continue;
       if (node === -1 - END) return undefined;
       out[size++] = -1 - node;
       node = 0;
-      pending_bits = 0;
+      pendingBits = 0;
       ones = true;
     }
   }
   // The remaining bits are padding, which must be shorter than a byte and consist of ones.
-  return pending_bits <= PADDING_BITS_MAX && ones ? out.toString("latin1", 0, size) : undefined;
+  return pendingBits <= MAX_PADDING_BITS && ones ? out.toString("latin1", 0, size) : undefined;
 }

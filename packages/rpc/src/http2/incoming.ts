@@ -7,9 +7,9 @@ import { readSettings, type Setting } from "./settings.ts";
 
 export interface IncomingLimits extends DecoderLimits {
   /** The longest payload of a frame. */
-  readonly frame_bytes_max: number;
+  readonly maxFrameBytes: number;
   /** The longest header block before it is decoded. */
-  readonly block_bytes_max: number;
+  readonly maxBlockBytes: number;
 }
 
 /** Handles the peer's frames on one end of a connection. The methods may throw ConnectionErrors. */
@@ -24,7 +24,7 @@ export interface IncomingHandler {
   reset(stream: number, code: number): void;
   settings(settings: readonly Setting[]): void;
   /** Called when the peer can receive more bytes. Stream 0 is the whole connection. */
-  windowUpdate(stream: number, more_bytes: number): void;
+  windowUpdate(stream: number, moreBytes: number): void;
   /** Called when the peer accepts no more streams. It has not processed any stream after `last`. */
   goaway(last: number): void;
   /** Called for a PING ACK. */
@@ -48,8 +48,8 @@ export class Incoming {
 
   constructor(limits: IncomingLimits, handler: IncomingHandler) {
     this.handler = handler;
-    this.reader = new FrameReader(limits.frame_bytes_max, (type, flags, stream, payload) => this.frame(type, flags, stream, payload));
-    this.blocks = new HeaderBlocks(limits.block_bytes_max, (stream, flags, block) => this.headers(stream, flags, block));
+    this.reader = new FrameReader(limits.maxFrameBytes, (type, flags, stream, payload) => this.frame(type, flags, stream, payload));
+    this.blocks = new HeaderBlocks(limits.maxBlockBytes, (stream, flags, block) => this.headers(stream, flags, block));
     this.decoder = new HpackDecoder(limits);
   }
 

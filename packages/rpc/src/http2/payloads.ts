@@ -66,17 +66,17 @@ export function readGoaway(stream: number, payload: Buffer): number {
 /** The receiving side of a stream or connection. */
 export interface Receiver {
   /** How many bytes were received since the last WINDOW_UPDATE. */
-  uncredited_bytes: number;
+  uncreditedBytes: number;
 }
 
 /**
  * Counts received bytes. Returns by how much to enlarge the sender's window now, or 0. The window is enlarged only when half of
  * it has been used, so that not every frame causes a WINDOW_UPDATE.
  */
-export function creditDue(receiver: Receiver, bytes: number, window_bytes: number): number {
-  receiver.uncredited_bytes += bytes;
-  const due = receiver.uncredited_bytes;
-  if (due < window_bytes / 2) return 0;
-  receiver.uncredited_bytes = 0;
+export function creditDue(receiver: Receiver, bytes: number, windowBytes: number): number {
+  receiver.uncreditedBytes += bytes;
+  const due = receiver.uncreditedBytes;
+  if (due < windowBytes / 2) return 0;
+  receiver.uncreditedBytes = 0;
   return due;
 }

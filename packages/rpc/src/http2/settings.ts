@@ -5,10 +5,10 @@ export const SETTING = { headerTableSize: 1, enablePush: 2, maxConcurrentStreams
 
 /** The protocol's defaults, which apply until a SETTINGS frame changes them. */
 export const DEFAULT_WINDOW_BYTES = 65_535;
-export const DEFAULT_FRAME_BYTES_MAX = 16_384;
-export const DEFAULT_TABLE_BYTES_MAX = 4096;
-export const WINDOW_BYTES_MAX = 2 ** 31 - 1;
-const FRAME_BYTES_MAX = 2 ** 24 - 1;
+export const DEFAULT_MAX_FRAME_BYTES = 16_384;
+export const DEFAULT_MAX_TABLE_BYTES = 4096;
+export const MAX_WINDOW_BYTES = 2 ** 31 - 1;
+const MAX_FRAME_BYTES = 2 ** 24 - 1;
 const SETTING_BYTES = 6;
 
 export type Setting = readonly [id: number, value: number];
@@ -30,10 +30,10 @@ export function readSettings(stream: number, payload: Buffer): Setting[] {
   for (let at = 0; at < payload.length; at += SETTING_BYTES) {
     const id = payload.readUInt16BE(at);
     const value = payload.readUInt32BE(at + 2);
-    if (id === SETTING.maxFrameSize && (value < DEFAULT_FRAME_BYTES_MAX || value > FRAME_BYTES_MAX)) {
+    if (id === SETTING.maxFrameSize && (value < DEFAULT_MAX_FRAME_BYTES || value > MAX_FRAME_BYTES)) {
       throw new ConnectionError(ERROR.protocol, "SETTINGS_MAX_FRAME_SIZE");
     }
-    if (id === SETTING.initialWindowSize && value > WINDOW_BYTES_MAX) {
+    if (id === SETTING.initialWindowSize && value > MAX_WINDOW_BYTES) {
       throw new ConnectionError(ERROR.flowControl, "SETTINGS_INITIAL_WINDOW_SIZE");
     }
     settings.push([id, value]);

@@ -18,7 +18,7 @@ const codecs = { ...rpc, ...auth, ...kv, ...lock, ...election } as unknown as Re
 const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, Buffer.from(ETCD_DESCRIPTORS, "base64")));
 const messages = [...registry.files].flatMap((file) => file.messages);
 
-const DEPTH_MAX = 3;
+const MAX_DEPTH = 3;
 
 /** Returns a random value for a field, which may be zero. Undefined means that the field is left out. */
 function someValue(field: DescField, random: Random, depth: number): unknown {
@@ -34,7 +34,7 @@ function someValue(field: DescField, random: Random, depth: number): unknown {
     return [0, 1, 300, 2 ** 31 - 1][randomInt(random, 4)];
   };
   if (field.fieldKind === "list") return Array.from({ length: randomInt(random, 4) }, item);
-  return field.message && (depth >= DEPTH_MAX || random.next() < 0.3) ? undefined : item();
+  return field.message && (depth >= MAX_DEPTH || random.next() < 0.3) ? undefined : item();
 }
 
 function someMessage(message: DescMessage, random: Random, depth = 0): object {
@@ -78,6 +78,6 @@ test("malformed messages are rejected, and small ones never decode to large valu
   for (const message of messages) {
     const codec = codecs[message.name]!;
     const samples = [1, 2, 3].map(() => encode(codec, someMessage(message, random)));
-    fuzz((bytes) => decode(codec, bytes), samples, { errors: ["WireError"], runs: 100, growth_max: 400 });
+    fuzz((bytes) => decode(codec, bytes), samples, { errors: ["WireError"], runs: 100, maxGrowth: 400 });
   }
 });

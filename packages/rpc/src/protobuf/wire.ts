@@ -8,8 +8,8 @@ import { BinaryWriter as StrictWriter } from "@bufbuild/protobuf/wire";
 export { BinaryReader } from "@bufbuild/protobuf/wire";
 
 /** The largest numbers below 2^63 and 2^64. */
-const INT64_MAX = 2 ** 63 - 2 ** 10;
-const UINT64_MAX = 2 ** 64 - 2 ** 11;
+const MAX_INT64 = 2 ** 63 - 2 ** 10;
+const MAX_UINT64 = 2 ** 64 - 2 ** 11;
 
 const toInteger = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, Math.trunc(value) || 0));
 
@@ -22,12 +22,12 @@ export class BinaryWriter extends StrictWriter {
   override int64(value: string | number | bigint): this {
     // Fast path for most values, which avoids bigint.
     if (typeof value === "number" && value >>> 0 === value) return this.uint32(value);
-    return super.int64(typeof value === "number" ? toInteger(value, -(2 ** 63), INT64_MAX) : value);
+    return super.int64(typeof value === "number" ? toInteger(value, -(2 ** 63), MAX_INT64) : value);
   }
 
   override uint64(value: string | number | bigint): this {
     if (typeof value === "number" && value >>> 0 === value) return this.uint32(value);
-    return super.uint64(typeof value === "number" ? toInteger(value, 0, UINT64_MAX) : value);
+    return super.uint64(typeof value === "number" ? toInteger(value, 0, MAX_UINT64) : value);
   }
 }
 

@@ -33,7 +33,7 @@ export interface CallStream {
   /** True if nothing more should be written until `onDrain` is called. */
   readonly full: boolean;
   /** Number of written bytes buffered because the client reads slowly. */
-  readonly waiting_bytes: number;
+  readonly waitingBytes: number;
   /** Called with received data. The chunk is valid only during the call, because its memory is reused. */
   onData: (chunk: Buffer) => void;
   /** Called when the client half-closes the stream. */
@@ -49,7 +49,7 @@ export interface CallStream {
   /** Ends the response. Without a status, the call was successful. */
   end(status?: CallStatus): void;
   /** Returns a pooled buffer for the response, if that is faster than allocating. It is reused once the response has been sent. */
-  borrow?(size_bytes: number): Buffer | undefined;
+  borrow?(sizeBytes: number): Buffer | undefined;
   /** Sends a complete successful response with a single message. */
   respond(data: Buffer): void;
   /** Sends a Trailers-Only response with an error status. */

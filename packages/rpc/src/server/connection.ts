@@ -2,15 +2,15 @@ import type { Socket } from "node:net";
 import { ConnectionError, ERROR, FLAG, FRAME, frameOf, numberFrame } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import { Incoming } from "../http2/incoming.ts";
-import { RECEIVE_WINDOW_BYTES, STREAMS_MAX, UNSENT_BYTES_MAX } from "../http2/limits.ts";
+import { MAX_STREAMS, MAX_UNSENT_BYTES, RECEIVE_WINDOW_BYTES } from "../http2/limits.ts";
 import { creditDue, type Receiver } from "../http2/payloads.ts";
 import {
-  DEFAULT_FRAME_BYTES_MAX,
-  DEFAULT_TABLE_BYTES_MAX,
+  DEFAULT_MAX_FRAME_BYTES,
+  DEFAULT_MAX_TABLE_BYTES,
   DEFAULT_WINDOW_BYTES,
+  MAX_WINDOW_BYTES,
   SETTING,
   settingsFrame,
-  WINDOW_BYTES_MAX,
 } from "../http2/settings.ts";
 import { writeChunks } from "../http2/write-chunks.ts";
 import { Preface } from "./preface.ts";
@@ -21,11 +21,11 @@ import { Stream } from "./stream.ts";
 
 /** The protocol's default limits for frames and the client's header table, and our own limits for header blocks. */
 const INCOMING_LIMITS = {
-  frame_bytes_max: DEFAULT_FRAME_BYTES_MAX,
-  table_bytes_max: DEFAULT_TABLE_BYTES_MAX,
-  block_bytes_max: 64 << 10,
-  headers_bytes_max: 64 << 10,
-  headers_max: 128,
+  maxFrameBytes: DEFAULT_MAX_FRAME_BYTES,
+  maxTableBytes: DEFAULT_MAX_TABLE_BYTES,
+  maxBlockBytes: 64 << 10,
+  maxHeadersBytes: 64 << 10,
+  maxHeaders: 128,
 };
 /** High-water mark of unsent bytes, above which streams get backpressure. */
 const UNSENT_BYTES_HIGH = 64 << 10;
@@ -53,10 +53,10 @@ export class Connection {
   readonly socket: Socket;
   readonly responses = new ResponseHeaders();
   readonly awaitingDrain = new Set<Stream>();
-  window_bytes = DEFAULT_WINDOW_BYTES;
-  frame_bytes_max = DEFAULT_FRAME_BYTES_MAX;
+  windowBytes = DEFAULT_WINDOW_BYTES;
+  maxFrameBytes = DEFAULT_MAX_FRAME_BYTES;
   /** The client's initial window for each stream. */
-  streamWindow_bytes = DEFAULT_WINDOW_BYTES;
+  streamWindowBytes = DEFAULT_WINDOW_BYTES;
   private readonly smallWindows: boolean;
   private onAuthenticated: (() => void) | undefined;
   private readonly reading: Reading;
@@ -79,12 +79,12 @@ export class Connection {
     pong: () => {},
     sendAck: (ack) => this.sendAck(ack),
   });
-  private readonly received: Receiver = { uncredited_bytes: 0 };
+  private readonly received: Receiver = { uncreditedBytes: 0 };
   private readonly streams = new Map<number, Stream>();
   private readonly waiting = new Set<Stream>();
   private lastStream = 0;
   private out: Buffer[] = [];
-  private out_bytes = 0;
+  private outBytes = 0;
   /** Callbacks for when the current contents of `out` have been written to the kernel. */
   private written: (() => void)[] | undefined;
   private scheduled = false;
@@ -106,7 +106,7 @@ export class Connection {
     this.push(
       settingsFrame([
         [SETTING.initialWindowSize, this.smallWindows ? UNAUTHENTICATED_WINDOW_BYTES : RECEIVE_WINDOW_BYTES],
-        [SETTING.maxConcurrentStreams, STREAMS_MAX],
+        [SETTING.maxConcurrentStreams, MAX_STREAMS],
       ]),
     );
     this.push(numberFrame(FRAME.windowUpdate, 0, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES));
@@ -118,7 +118,7 @@ export class Connection {
 
   /** True if so much is unsent that nothing more should be added. */
   get full(): boolean {
-    return this.socketFull || this.out_bytes > UNSENT_BYTES_HIGH;
+    return this.socketFull || this.outBytes > UNSENT_BYTES_HIGH;
   }
 
   markAuthenticated(): void {
@@ -172,7 +172,7 @@ export class Connection {
   push(bytes: Buffer): void {
     if (this.closed) return;
     this.out.push(bytes);
-    this.out_bytes += bytes.length;
+    this.outBytes += bytes.length;
     if (this.scheduled) return;
     this.scheduled = true;
     process.nextTick(flush, this);
@@ -186,12 +186,12 @@ export class Connection {
 
   flush(): void {
     this.scheduled = false;
-    const { out, out_bytes, written } = this;
+    const { out, outBytes, written } = this;
     if (out.length === 0 || this.closed) return;
     this.out = [];
-    this.out_bytes = 0;
+    this.outBytes = 0;
     this.written = undefined;
-    const belowHighWaterMark = writeChunks(this.socket, out, out_bytes, written && (() => written.forEach((fn) => void fn())));
+    const belowHighWaterMark = writeChunks(this.socket, out, outBytes, written && (() => written.forEach((fn) => void fn())));
     this.socketFull = !belowHighWaterMark;
     if (belowHighWaterMark) this.notifyDrain();
   }
@@ -274,7 +274,7 @@ export class Connection {
     }
     if (this.draining) return;
     this.lastStream = id;
-    if (this.streams.size >= STREAMS_MAX) return this.reset(id, ERROR.refused);
+    if (this.streams.size >= MAX_STREAMS) return this.reset(id, ERROR.refused);
     const stream = new Stream(id, headers, this);
     stream.remoteEnded = (flags & FLAG.endStream) !== 0;
     this.streams.set(id, stream);
@@ -289,19 +289,19 @@ export class Connection {
   }
 
   private sendAck(ack: Buffer): void {
-    if (this.socket.writableLength + this.out_bytes > UNSENT_BYTES_MAX)
+    if (this.socket.writableLength + this.outBytes > MAX_UNSENT_BYTES)
       throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
     this.push(ack);
   }
 
   private setting(id: number, value: number): void {
     if (id === SETTING.headerTableSize) {
-      if (value < DEFAULT_TABLE_BYTES_MAX) this.responses.dropTable();
+      if (value < DEFAULT_MAX_TABLE_BYTES) this.responses.dropTable();
     } else if (id === SETTING.maxFrameSize) {
-      this.frame_bytes_max = Math.min(value, 1 << 20);
+      this.maxFrameBytes = Math.min(value, 1 << 20);
     } else if (id === SETTING.initialWindowSize) {
-      this.windowGrown ||= value > this.streamWindow_bytes;
-      this.streamWindow_bytes = value;
+      this.windowGrown ||= value > this.streamWindowBytes;
+      this.streamWindowBytes = value;
     }
   }
 
@@ -309,22 +309,22 @@ export class Connection {
     if (id !== 0) {
       const stream = this.streams.get(id);
       if (!stream) return;
-      stream.credit_bytes += more;
-      if (more === 0 || stream.window_bytes > WINDOW_BYTES_MAX) {
+      stream.creditBytes += more;
+      if (more === 0 || stream.windowBytes > MAX_WINDOW_BYTES) {
         this.reset(id, more === 0 ? ERROR.protocol : ERROR.flowControl);
         return stream.close();
       }
       return this.resume(stream);
     }
-    this.window_bytes += more;
-    if (more === 0 || this.window_bytes > WINDOW_BYTES_MAX) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+    this.windowBytes += more;
+    if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
     this.windowGrown = true;
   }
 
   private resumeWaiting(): void {
     this.windowGrown = false;
     for (const stream of [...this.waiting]) {
-      if (this.window_bytes <= 0) return;
+      if (this.windowBytes <= 0) return;
       this.resume(stream);
     }
   }

@@ -3,7 +3,7 @@ import type * as grpc from "@grpc/grpc-js";
 import { type GrpcJs, unchanged } from "../grpc-js/load.ts";
 import { fromGrpcJs, toGrpcJs } from "../grpc-js/metadata.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
-import { STREAMS_MAX } from "../http2/limits.ts";
+import { MAX_STREAMS } from "../http2/limits.ts";
 import { FRAME_HEADER_BYTES, frame } from "../message-frames.ts";
 import { decodeMessage } from "../rpc-error.ts";
 import type { CallStatus, CallStream, Session } from "./call-stream.ts";
@@ -15,7 +15,7 @@ export interface GrpcJsConnectionOptions {
   /** Called when a caller has authenticated. */
   readonly onAuthenticated: () => void;
   /** How often to ping the client. A client that doesn't respond within this time is disconnected. */
-  readonly keepalive_ms: number | undefined;
+  readonly keepaliveMs: number | undefined;
 }
 
 /**
@@ -27,14 +27,14 @@ export class GrpcJsServerConnection implements Session {
   readonly markAuthenticated: () => void;
   private readonly server: grpc.Server;
 
-  constructor(library: GrpcJs, socket: Socket, router: Router, { onAuthenticated, keepalive_ms }: GrpcJsConnectionOptions) {
+  constructor(library: GrpcJs, socket: Socket, router: Router, { onAuthenticated, keepaliveMs }: GrpcJsConnectionOptions) {
     this.socket = socket;
     this.markAuthenticated = onAuthenticated;
     this.server = new library.Server({
       "grpc.enable_channelz": 0,
-      "grpc.max_concurrent_streams": STREAMS_MAX,
-      "grpc.max_receive_message_length": router.message_bytes_max,
-      ...(keepalive_ms !== undefined && { "grpc.keepalive_time_ms": keepalive_ms, "grpc.keepalive_timeout_ms": keepalive_ms }),
+      "grpc.max_concurrent_streams": MAX_STREAMS,
+      "grpc.max_receive_message_length": router.maxMessageBytes,
+      ...(keepaliveMs !== undefined && { "grpc.keepalive_time_ms": keepaliveMs, "grpc.keepalive_timeout_ms": keepaliveMs }),
     });
     const handle = (stream: Stream) => {
       const call = new GrpcJsCallStream(library, stream, this);
@@ -73,7 +73,7 @@ class GrpcJsCallStream implements CallStream {
   closed = false;
   opened = false;
   ended = false;
-  waiting_bytes = 0;
+  waitingBytes = 0;
   onData: (chunk: Buffer) => void = ignore;
   onEnd: () => void = ignore;
   onClose: () => void = ignore;
@@ -117,9 +117,9 @@ class GrpcJsCallStream implements CallStream {
     for (let at = 0; at < framed.length; ) {
       const length = framed.readUInt32BE(at + 1);
       at += FRAME_HEADER_BYTES + length;
-      this.waiting_bytes += length;
+      this.waitingBytes += length;
       this.stream.write(framed.subarray(at - length, at), () => {
-        this.waiting_bytes -= length;
+        this.waitingBytes -= length;
       });
     }
   }

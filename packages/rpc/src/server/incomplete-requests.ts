@@ -10,30 +10,30 @@ export interface Failable {
  * client completes its message quickly, so a client that leaves messages unfinished can't lock it out.
  */
 export class IncompleteRequests {
-  private readonly bytes_max: number;
+  private readonly maxBytes: number;
   /** In the order in which the calls were first counted. */
   private readonly bytesByCall = new Map<Failable, number>();
-  private total_bytes = 0;
+  private totalBytes = 0;
 
-  constructor(bytes_max: number) {
-    this.bytes_max = bytes_max;
+  constructor(maxBytes: number) {
+    this.maxBytes = maxBytes;
   }
 
   /** Records how much a call holds now. This may fail any counted call, including this one. */
   set(call: Failable, bytes: number): void {
-    this.total_bytes += bytes - (this.bytesByCall.get(call) ?? 0);
+    this.totalBytes += bytes - (this.bytesByCall.get(call) ?? 0);
     this.bytesByCall.set(call, bytes);
-    if (this.total_bytes <= this.bytes_max) return;
+    if (this.totalBytes <= this.maxBytes) return;
     for (const oldest of this.bytesByCall.keys()) {
       this.delete(oldest);
       oldest.fail(new RpcError(Code.UNAVAILABLE, "too many incomplete requests"));
-      if (this.total_bytes <= this.bytes_max) return;
+      if (this.totalBytes <= this.maxBytes) return;
     }
   }
 
   delete(call: Failable): void {
     if (this.bytesByCall.size === 0) return;
-    this.total_bytes -= this.bytesByCall.get(call) ?? 0;
+    this.totalBytes -= this.bytesByCall.get(call) ?? 0;
     this.bytesByCall.delete(call);
   }
 }

@@ -8,15 +8,15 @@ import { ApiService } from "../gen/flotilla/api/v1/api.ts";
 import { FrameReader } from "../http2/frame-reader.ts";
 import { ERROR, FLAG, FRAME, frameOf, numberFrame, PREFACE } from "../http2/frames.ts";
 import { encodeHeaders } from "../http2/hpack-encoder.ts";
-import { STREAMS_MAX } from "../http2/limits.ts";
+import { MAX_STREAMS } from "../http2/limits.ts";
 import { SETTING, settingsFrame } from "../http2/settings.ts";
 import { Deframer, frame } from "../message-frames.ts";
 import { Code, RpcError } from "../rpc-error.ts";
 import { Connection } from "./connection.ts";
-import { type Authenticate, UNAUTHENTICATED_BYTES_MAX } from "./request-reader.ts";
+import { type Authenticate, MAX_UNAUTHENTICATED_BYTES } from "./request-reader.ts";
 import { Router } from "./router.ts";
 import { bind, routerOf } from "./server.ts";
-import { UPLOADS_MAX, WAITING_UPLOADS_MAX } from "./upload-slots.ts";
+import { MAX_UPLOADS, MAX_WAITING_UPLOADS } from "./upload-slots.ts";
 
 const PATH = "/t/call";
 const LARGE_BYTES = 1 << 20;
@@ -77,7 +77,7 @@ const failures = (router: Router, code: Code) => router.stats.get(PATH)!.handled
 test("a message takes memory as it arrives, not when it is announced, and the size limit holds for one that arrives at once", () => {
   const deframer = new Deframer(256 << 20);
   deframer.push(lengthPrefix(256 << 20), assert.fail as () => void);
-  assert.ok(deframer.held_bytes <= 64 << 10);
+  assert.ok(deframer.heldBytes <= 64 << 10);
   assert.throws(() => new Deframer(10).push(frame(Buffer.alloc(11)), () => {}), /larger than max/);
 });
 
@@ -95,18 +95,18 @@ test("a stream's window opens only for an authenticated caller, and a caller tha
 test("one user sends only a few large messages at a time, and doesn't hold up other users", async () => {
   const router = echoRouter(byHeader);
   const { send, streamsWith } = connect(router);
-  const uploads = ids(UPLOADS_MAX + WAITING_UPLOADS_MAX + 1);
+  const uploads = ids(MAX_UPLOADS + MAX_WAITING_UPLOADS + 1);
   for (const id of uploads) await send([open(id), data(id, lengthPrefix(LARGE_BYTES))]);
-  assert.deepEqual([streamsWith(FRAME.windowUpdate), failures(router, Code.RESOURCE_EXHAUSTED)], [ids(UPLOADS_MAX), 1]);
+  assert.deepEqual([streamsWith(FRAME.windowUpdate), failures(router, Code.RESOURCE_EXHAUSTED)], [ids(MAX_UPLOADS), 1]);
   await send([open(9999, PATH, "john"), data(9999, lengthPrefix(LARGE_BYTES))]);
   await send([numberFrame(FRAME.reset, 1, ERROR.cancel)]);
   await send(Array(LARGE_BYTES / 16_384).fill(data(3, Buffer.alloc(16_384))));
-  assert.deepEqual(streamsWith(FRAME.windowUpdate).slice(UPLOADS_MAX), [9999, uploads[UPLOADS_MAX], uploads[UPLOADS_MAX + 1]]);
+  assert.deepEqual(streamsWith(FRAME.windowUpdate).slice(MAX_UPLOADS), [9999, uploads[MAX_UPLOADS], uploads[MAX_UPLOADS + 1]]);
 });
 
 test("unfinished small messages share one limit over all connections, and a new call still gets through", async () => {
   const router = echoRouter(byHeader);
-  const fitting = Math.floor(UNAUTHENTICATED_BYTES_MAX / 60_000);
+  const fitting = Math.floor(MAX_UNAUTHENTICATED_BYTES / 60_000);
   for (const _ of [1, 2]) await connect(router).send(ids(fitting).flatMap((id) => [open(id), data(id, lengthPrefix(60_000))]));
   assert.ok(failures(router, Code.UNAVAILABLE)! >= fitting);
   const { send, streamsWith } = connect(router);
@@ -123,9 +123,9 @@ test("a server without authentication bounds unfinished messages too", async () 
 test("streams beyond the advertised limit are refused, so that the client can retry them", async () => {
   const { send, receivedFrames, streamsWith } = connect(echoRouter());
   const first = open(1);
-  await send(ids(STREAMS_MAX + 1).map((id) => frameOf(FRAME.headers, FLAG.endHeaders, id, first.subarray(9))));
-  assert.ok(receivedFrames[0]!.payload.includes(settingsFrame([[SETTING.maxConcurrentStreams, STREAMS_MAX]]).subarray(9)));
-  assert.deepEqual([streamsWith(FRAME.reset), receivedFrames.at(-1)!.payload.readUInt32BE()], [[2 * STREAMS_MAX + 1], ERROR.refused]);
+  await send(ids(MAX_STREAMS + 1).map((id) => frameOf(FRAME.headers, FLAG.endHeaders, id, first.subarray(9))));
+  assert.ok(receivedFrames[0]!.payload.includes(settingsFrame([[SETTING.maxConcurrentStreams, MAX_STREAMS]]).subarray(9)));
+  assert.deepEqual([streamsWith(FRAME.reset), receivedFrames.at(-1)!.payload.readUInt32BE()], [[2 * MAX_STREAMS + 1], ERROR.refused]);
 });
 
 test("handlers of canceled calls count against the limit until they return (rapid reset)", async () => {
@@ -143,12 +143,12 @@ test("handlers of canceled calls count against the limit until they return (rapi
     message(id),
     numberFrame(FRAME.reset, id, ERROR.cancel),
   ];
-  await send(ids(STREAMS_MAX + 10).flatMap(cancelled));
-  assert.equal(started, STREAMS_MAX);
+  await send(ids(MAX_STREAMS + 10).flatMap(cancelled));
+  assert.equal(started, MAX_STREAMS);
   resolve();
   await nextTurn();
   await send(cancelled(99_999));
-  assert.equal(started, STREAMS_MAX + 1);
+  assert.equal(started, MAX_STREAMS + 1);
 });
 
 test("further requests on the stream of a watch start no further watches", async () => {

@@ -32,7 +32,7 @@ export interface ListenerOptions {
   /** By default "builtin". */
   readonly transport?: Transport;
   /** Closes the connections of dead clients. Not needed for unix sockets. */
-  readonly keepalive?: { readonly clock: Clock; readonly period_ms: number } | undefined;
+  readonly keepalive?: { readonly clock: Clock; readonly periodMs: number } | undefined;
 }
 
 /** The start of the HTTP/2 preface (RFC 9113 §3.4), which distinguishes plaintext gRPC from HTTP/1. */
@@ -90,7 +90,7 @@ export class Listener {
       });
     });
     // grpc-js sends its own pings.
-    if (!this.grpcJs) this.keepaliveTimer = keepalive?.clock.setInterval(() => this.checkKeepalive(), keepalive.period_ms);
+    if (!this.grpcJs) this.keepaliveTimer = keepalive?.clock.setInterval(() => this.checkKeepalive(), keepalive.periodMs);
   }
 
   get port(): number {
@@ -161,7 +161,7 @@ export class Listener {
     if (first) socket.pause().unshift(first);
     return new GrpcJsServerConnection(library, socket, this.router, {
       onAuthenticated: () => this.limiter.markAuthenticated(socket),
-      keepalive_ms: this.options.keepalive?.period_ms,
+      keepaliveMs: this.options.keepalive?.periodMs,
     });
   }
 

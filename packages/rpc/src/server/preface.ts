@@ -2,10 +2,10 @@ import { ConnectionError, ERROR, PREFACE } from "../http2/frames.ts";
 
 /** Checks and removes the bytes that every client sends first (RFC 9113, §3.4). They may arrive in several pieces. */
 export class Preface {
-  private seen_bytes = 0;
+  private seenBytes = 0;
 
   get complete(): boolean {
-    return this.seen_bytes === PREFACE.length;
+    return this.seenBytes === PREFACE.length;
   }
 
   /**
@@ -13,9 +13,9 @@ export class Preface {
    * @throws ConnectionError if the client sends something else
    */
   strip(chunk: Buffer): Buffer {
-    const received = chunk.toString("latin1", 0, PREFACE.length - this.seen_bytes);
-    if (!PREFACE.startsWith(received, this.seen_bytes)) throw new ConnectionError(ERROR.protocol, "no preface");
-    this.seen_bytes += received.length;
+    const received = chunk.toString("latin1", 0, PREFACE.length - this.seenBytes);
+    if (!PREFACE.startsWith(received, this.seenBytes)) throw new ConnectionError(ERROR.protocol, "no preface");
+    this.seenBytes += received.length;
     return chunk.subarray(received.length);
   }
 }

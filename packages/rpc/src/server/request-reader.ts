@@ -13,24 +13,24 @@ export type Authenticate = (caller: { readonly headers: Headers; readonly sessio
 /** How much a caller may send on a stream before it has been authenticated. The flow-control window makes it wait there. */
 export const UNAUTHENTICATED_WINDOW_BYTES = DEFAULT_WINDOW_BYTES;
 /** The limit for all incomplete requests on a server that authenticates large ones first. */
-export const UNAUTHENTICATED_BYTES_MAX = 32 << 20;
+export const MAX_UNAUTHENTICATED_BYTES = 32 << 20;
 /** The limit on other servers, where legitimate large messages count too. It is raised if it wouldn't hold two messages. */
-const INCOMPLETE_BYTES_MAX = 128 << 20;
+const MAX_INCOMPLETE_BYTES = 128 << 20;
 /** Approximate memory overhead of an open call. */
 const CALL_BYTES = 4096;
 
 /** The limits that all calls of a router share. */
 export class RequestLimits {
-  readonly message_bytes_max: number;
+  readonly maxMessageBytes: number;
   readonly authenticate: Authenticate | undefined;
   readonly incomplete: IncompleteRequests;
   readonly uploads = new UploadSlots();
 
-  constructor(message_bytes_max: number, authenticate: Authenticate | undefined) {
-    this.message_bytes_max = message_bytes_max;
+  constructor(maxMessageBytes: number, authenticate: Authenticate | undefined) {
+    this.maxMessageBytes = maxMessageBytes;
     this.authenticate = authenticate;
-    const bytes_max = authenticate ? UNAUTHENTICATED_BYTES_MAX : Math.max(INCOMPLETE_BYTES_MAX, 2 * message_bytes_max);
-    this.incomplete = new IncompleteRequests(bytes_max);
+    const maxBytes = authenticate ? MAX_UNAUTHENTICATED_BYTES : Math.max(MAX_INCOMPLETE_BYTES, 2 * maxMessageBytes);
+    this.incomplete = new IncompleteRequests(maxBytes);
   }
 }
 
@@ -58,7 +58,7 @@ export class RequestReader implements Failable {
   private readonly onMessage: (message: Buffer) => void;
   private readonly deframer: Deframer;
   private upload = UNAUTHENTICATED;
-  private received_bytes = 0;
+  private receivedBytes = 0;
   messages = 0;
 
   /** @param single whether the method takes only one request */
@@ -68,7 +68,7 @@ export class RequestReader implements Failable {
     this.call = call;
     this.single = single;
     this.onMessage = onMessage;
-    this.deframer = new Deframer(limits.message_bytes_max);
+    this.deframer = new Deframer(limits.maxMessageBytes);
     if (!limits.authenticate) return;
     this.count();
     if (stream.deliversWholeMessages) this.authenticate(limits.authenticate);
@@ -79,8 +79,8 @@ export class RequestReader implements Failable {
     const { deframer, limits, stream } = this;
     if (stream.ended) return;
     try {
-      this.received_bytes += chunk.length;
-      if (limits.authenticate && this.received_bytes > UNAUTHENTICATED_WINDOW_BYTES && this.upload.phase !== "sending") {
+      this.receivedBytes += chunk.length;
+      if (limits.authenticate && this.receivedBytes > UNAUTHENTICATED_WINDOW_BYTES && this.upload.phase !== "sending") {
         throw new RpcError(Code.RESOURCE_EXHAUSTED, "the request exceeds its flow-control window");
       }
       deframer.push(chunk, this.deliver);
@@ -121,7 +121,7 @@ export class RequestReader implements Failable {
     }
     if ("user" in this.upload) return;
     this.count();
-    const isLarge = FRAME_HEADER_BYTES + this.deframer.announced_bytes > UNAUTHENTICATED_WINDOW_BYTES;
+    const isLarge = FRAME_HEADER_BYTES + this.deframer.announcedBytes > UNAUTHENTICATED_WINDOW_BYTES;
     if (isLarge) this.authenticate(authenticate);
   }
 
@@ -146,7 +146,7 @@ export class RequestReader implements Failable {
 
   private count(): void {
     const { headers, deliversWholeMessages } = this.stream;
-    let bytes = CALL_BYTES + (deliversWholeMessages ? UNAUTHENTICATED_WINDOW_BYTES : this.deframer.held_bytes);
+    let bytes = CALL_BYTES + (deliversWholeMessages ? UNAUTHENTICATED_WINDOW_BYTES : this.deframer.heldBytes);
     for (const name in headers) bytes += name.length + (headers[name]?.length ?? 0);
     this.limits.incomplete.set(this, bytes);
   }

@@ -59,8 +59,8 @@ export class UnaryCall extends Call {
    * Returns a pooled buffer for a large response, or undefined if allocating is just as fast. It must not be used after the response is
    * sent.
    */
-  borrow(size_bytes: number): Buffer | undefined {
-    return this.stream.borrow?.(size_bytes);
+  borrow(sizeBytes: number): Buffer | undefined {
+    return this.stream.borrow?.(sizeBytes);
   }
 
   /** @param framed the message together with its frame header (`sealFrame`) */
@@ -100,8 +100,8 @@ export class StreamCall extends Call {
   }
 
   /** Number of message bytes buffered because the client reads slowly. */
-  get waiting_bytes(): number {
-    return this.stream.waiting_bytes;
+  get waitingBytes(): number {
+    return this.stream.waitingBytes;
   }
 
   /** Sends the response headers at once, before the first message. */
@@ -143,12 +143,12 @@ export class Router {
   private readonly limits: RequestLimits;
 
   /** @param authenticate called before a large message is received. Only for methods with a single request, not for client streams */
-  constructor(message_bytes_max: number, authenticate?: Authenticate) {
-    this.limits = new RequestLimits(message_bytes_max, authenticate);
+  constructor(maxMessageBytes: number, authenticate?: Authenticate) {
+    this.limits = new RequestLimits(maxMessageBytes, authenticate);
   }
 
-  get message_bytes_max(): number {
-    return this.limits.message_bytes_max;
+  get maxMessageBytes(): number {
+    return this.limits.maxMessageBytes;
   }
 
   /** Whether streams must begin with a small flow-control window, until their caller is authenticated. */

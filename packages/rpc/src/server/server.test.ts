@@ -136,7 +136,7 @@ for (const transport of ["grpc-js", "builtin"] as const) {
         return "jane";
       };
       const services = [bind(KVService, { range: count })];
-      const guarded = await startServer({ address: "127.0.0.1:0", services, transport, authenticate, request_bytes_max: 2 << 20 });
+      const guarded = await startServer({ address: "127.0.0.1:0", services, transport, authenticate, maxRequestBytes: 2 << 20 });
       const channel = new Channel(`http://127.0.0.1:${guarded.port}`, { clock: realClock });
       const send = (bytes: number, authorization: string) =>
         channel.call(KVService.range, RangeRequest.create({ key: Buffer.alloc(bytes) }), { authorization });

@@ -5,7 +5,7 @@ import { Router } from "./router.ts";
 import { type Handlers, serve } from "./service.ts";
 
 /** Default maximum request size, as in containerd. Responses aren't limited. */
-const REQUEST_BYTES_MAX = 16 << 20;
+const MAX_REQUEST_BYTES = 16 << 20;
 
 /** A service of the generated code together with its handlers, for `startServer`. */
 export interface ServiceBinding {
@@ -25,7 +25,7 @@ export interface ServerOptions extends Pick<ListenerOptions, "keepalive"> {
   readonly tls?: ServerTls | undefined;
   readonly services: readonly ServiceBinding[];
   /** Maximum request size. Defaults to 16 MiB. */
-  readonly request_bytes_max?: number;
+  readonly maxRequestBytes?: number;
   /**
    * Called before a request of more than 64 KiB is received, and on grpc-js before every request. The services must have no client streams.
    */
@@ -36,16 +36,16 @@ export interface ServerOptions extends Pick<ListenerOptions, "keepalive"> {
 
 export interface RunningServer {
   readonly port: number;
-  /** Rejects new calls, and aborts those still in flight after `grace_ms`. */
-  stop(grace_ms?: number): Promise<void>;
+  /** Rejects new calls, and aborts those still in flight after `graceMs`. */
+  stop(graceMs?: number): Promise<void>;
 }
 
 /** Returns a router with these services. Connections of any kind can pass their calls to it. */
 export function routerOf(
   services: readonly ServiceBinding[],
-  { request_bytes_max = REQUEST_BYTES_MAX, authenticate }: Pick<ServerOptions, "request_bytes_max" | "authenticate"> = {},
+  { maxRequestBytes = MAX_REQUEST_BYTES, authenticate }: Pick<ServerOptions, "maxRequestBytes" | "authenticate"> = {},
 ): Router {
-  const router = new Router(request_bytes_max, authenticate);
+  const router = new Router(maxRequestBytes, authenticate);
   for (const { service, handlers } of services) serve(router, service, handlers);
   return router;
 }
@@ -71,9 +71,9 @@ export async function startServer({
   });
   return {
     port: listener.port,
-    async stop(grace_ms = 0) {
-      if (grace_ms <= 0) return listener.close();
-      AbortSignal.timeout(grace_ms).addEventListener("abort", () => void listener.close(), { once: true });
+    async stop(graceMs = 0) {
+      if (graceMs <= 0) return listener.close();
+      AbortSignal.timeout(graceMs).addEventListener("abort", () => void listener.close(), { once: true });
       await listener.drain();
     },
   };

@@ -1,4 +1,4 @@
-import { STREAMS_MAX } from "../http2/limits.ts";
+import { MAX_STREAMS } from "../http2/limits.ts";
 import type { Method, Service } from "../method.ts";
 import { decode } from "../protobuf/message.ts";
 import { Code, RpcError } from "../rpc-error.ts";
@@ -73,7 +73,7 @@ const running = new WeakMap<Session, number>();
 function runHandler(call: UnaryCall | StreamCall, handle: () => Promise<void>): void {
   const { session } = call;
   const count = running.get(session) ?? 0;
-  if (count >= STREAMS_MAX) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many running calls on this connection");
+  if (count >= MAX_STREAMS) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many running calls on this connection");
   running.set(session, count + 1);
   const finished = () => void running.set(session, (running.get(session) ?? 1) - 1);
   handle().then(finished, (error) => {

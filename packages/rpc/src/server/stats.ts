@@ -5,9 +5,9 @@ export class CallStats {
   readonly type: "unary" | "bidi_stream" | "server_stream";
   started = 0;
   received = 0;
-  received_bytes = 0;
+  receivedBytes = 0;
   sent = 0;
-  sent_bytes = 0;
+  sentBytes = 0;
   /** How many calls have ended with each status code, indexed by code. */
   readonly handled: number[] = CODE_NAMES.map(() => 0);
 
@@ -24,11 +24,11 @@ export class CallStats {
 
   receive(message: Uint8Array): void {
     this.received++;
-    this.received_bytes += message.length;
+    this.receivedBytes += message.length;
   }
 
   send(framed: Uint8Array): void {
     this.sent++;
-    this.sent_bytes += framed.length;
+    this.sentBytes += framed.length;
   }
 }

@@ -6,9 +6,9 @@ import type { Connection } from "./connection.ts";
 import { ResponseBufferPool } from "./response-buffer-pool.ts";
 
 /** A response up to this size is copied into one buffer together with its headers and trailers. */
-const SINGLE_BUFFER_BYTES_MAX = 4096;
+const MAX_SINGLE_BUFFER_BYTES = 4096;
 /** Larger payloads are sent without copying, because copying them behind the frame header costs more than an extra chunk. */
-const COPIED_BYTES_MAX = 4096;
+const MAX_COPIED_BYTES = 4096;
 
 const ignore = () => {};
 const pool = new ResponseBufferPool();
@@ -29,15 +29,15 @@ export class Stream implements CallStream, Receiver {
   onClose: () => void = ignore;
   onDrain: () => void = ignore;
   /** The client's window updates minus the data that was sent. */
-  credit_bytes = 0;
-  uncredited_bytes = 0;
+  creditBytes = 0;
+  uncreditedBytes = 0;
   /** True if the client has half-closed the stream. */
   remoteEnded = false;
   /** True if the response is complete, even if some of it is still buffered. */
   ended = false;
   closed = false;
   opened = false;
-  waiting_bytes = 0;
+  waitingBytes = 0;
   private queue: Buffer[] = [];
   private status: CallStatus | undefined;
   private borrowed: Buffer | undefined;
@@ -49,8 +49,8 @@ export class Stream implements CallStream, Receiver {
   }
 
   /** How many more bytes the client accepts on this stream. It is negative if the client has lowered its initial window (§6.9.2). */
-  get window_bytes(): number {
-    return this.connection.streamWindow_bytes + this.credit_bytes;
+  get windowBytes(): number {
+    return this.connection.streamWindowBytes + this.creditBytes;
   }
 
   get session(): Connection {
@@ -80,7 +80,7 @@ export class Stream implements CallStream, Receiver {
     if (this.closed || this.ended) return;
     this.open();
     this.queue.push(data);
-    this.waiting_bytes += data.length;
+    this.waitingBytes += data.length;
     this.pump();
     if (this.full) this.connection.awaitingDrain.add(this);
   }
@@ -93,8 +93,8 @@ export class Stream implements CallStream, Receiver {
     this.pump();
   }
 
-  borrow(size_bytes: number): Buffer | undefined {
-    this.borrowed = pool.acquire(size_bytes);
+  borrow(sizeBytes: number): Buffer | undefined {
+    this.borrowed = pool.acquire(sizeBytes);
     return this.borrowed;
   }
 
@@ -102,7 +102,7 @@ export class Stream implements CallStream, Receiver {
   respond(data: Buffer): void {
     const { connection, id } = this;
     const { length } = data;
-    if (this.opened || length > SINGLE_BUFFER_BYTES_MAX || length > Math.min(this.window_bytes, connection.window_bytes)) {
+    if (this.opened || length > MAX_SINGLE_BUFFER_BYTES || length > Math.min(this.windowBytes, connection.windowBytes)) {
       this.write(data);
       return this.end();
     }
@@ -118,8 +118,8 @@ export class Stream implements CallStream, Receiver {
     out.set(data, at);
     at = writeFrameHeader(out, at + length, tail.length, FRAME.headers, FLAG.endHeaders | FLAG.endStream, id);
     out.set(tail, at);
-    this.credit_bytes -= length;
-    connection.window_bytes -= length;
+    this.creditBytes -= length;
+    connection.windowBytes -= length;
     connection.push(out);
     this.finish();
   }
@@ -137,18 +137,18 @@ export class Stream implements CallStream, Receiver {
   pump(): void {
     const { connection, queue } = this;
     for (let first = queue[0]; first; first = queue[0]) {
-      const allowed = Math.min(this.window_bytes, connection.window_bytes, connection.frame_bytes_max);
+      const allowed = Math.min(this.windowBytes, connection.windowBytes, connection.maxFrameBytes);
       if (first.length > 0 && allowed <= 0) return connection.blocked(this);
       const length = Math.min(first.length, allowed);
       const chunk = length === first.length ? first : first.subarray(0, length);
-      if (length <= COPIED_BYTES_MAX) connection.push(frameOf(FRAME.data, 0, this.id, chunk));
+      if (length <= MAX_COPIED_BYTES) connection.push(frameOf(FRAME.data, 0, this.id, chunk));
       else {
         connection.push(frameHeader(FRAME.data, 0, this.id, length));
         connection.push(chunk);
       }
-      this.credit_bytes -= length;
-      this.waiting_bytes -= length;
-      connection.window_bytes -= length;
+      this.creditBytes -= length;
+      this.waitingBytes -= length;
+      connection.windowBytes -= length;
       if (length === first.length) queue.shift();
       else queue[0] = first.subarray(length);
     }

@@ -1,9 +1,9 @@
 import { Code, RpcError } from "../rpc-error.ts";
 
 /** How many large messages one user may send at a time. */
-export const UPLOADS_MAX = 16;
+export const MAX_UPLOADS = 16;
 /** How many further ones may wait. Each holds at most one small flow-control window of data. */
-export const WAITING_UPLOADS_MAX = 512;
+export const MAX_WAITING_UPLOADS = 512;
 
 interface Uploads {
   readonly running: Set<() => void>;
@@ -23,7 +23,7 @@ export class UploadSlots {
    */
   acquire(user: string, start: () => void): void {
     const uploads = this.byUser.get(user) ?? { running: new Set(), waiting: new Set() };
-    if (uploads.waiting.size >= WAITING_UPLOADS_MAX) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many large requests at a time");
+    if (uploads.waiting.size >= MAX_WAITING_UPLOADS) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many large requests at a time");
     this.byUser.set(user, uploads);
     uploads.waiting.add(start);
     startNext(uploads);
@@ -42,7 +42,7 @@ export class UploadSlots {
 
 function startNext({ running, waiting }: Uploads): void {
   const [next] = waiting;
-  if (!next || running.size >= UPLOADS_MAX) return;
+  if (!next || running.size >= MAX_UPLOADS) return;
   waiting.delete(next);
   running.add(next);
   next();

@@ -4,7 +4,7 @@ import { Code, decodeMessage, RpcError } from "../rpc-error.ts";
 
 /** Makes gRPC calls with Node's own HTTP/2 client, in order to test that our server follows the protocol. */
 
-const MESSAGE_BYTES_MAX = 1 << 30;
+const MAX_MESSAGE_BYTES = 1 << 30;
 
 /** Starts a call. `ended` gets undefined if the call was successful, otherwise an RpcError or the connection's error. */
 export function startCall(
@@ -15,7 +15,7 @@ export function startCall(
   ended: (error: Error | undefined) => void,
 ): ClientHttp2Stream {
   const stream = session.request({ ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers", ...headers });
-  const deframer = new Deframer(MESSAGE_BYTES_MAX);
+  const deframer = new Deframer(MAX_MESSAGE_BYTES);
   let outcome: { error: Error | undefined } | undefined;
   const read = (trailers: Record<string, unknown>) => {
     const code = trailers["grpc-status"];

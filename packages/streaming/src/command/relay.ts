@@ -50,12 +50,12 @@ function forwardStdin(client: CommandClient, kubelet: SpdyConnection, stdin: Spd
   kubelet.onDrain(() => client.resume());
 }
 
-const OUTCOME_BYTES_MAX = 1024 * 1024;
+const MAX_OUTCOME_BYTES = 1024 * 1024;
 
 function collect(stream: SpdyStream): Promise<string> {
   let text = "";
   stream.onData((data) => {
-    if (text.length < OUTCOME_BYTES_MAX) text += data;
+    if (text.length < MAX_OUTCOME_BYTES) text += data;
   });
   return new Promise((resolve) => stream.onEnd(() => resolve(text)));
 }

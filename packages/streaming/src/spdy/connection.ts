@@ -11,16 +11,16 @@ const TYPE = { synStream: 1, synReply: 2, rstStream: 3, settings: 4, ping: 6, go
 const VERSION = 0x8003;
 const HEADER_BYTES = 8;
 /** The maximum size of a control frame. Data frames are streamed as they arrive, so they may have any length. */
-const CONTROL_BYTES_MAX = 64 * 1024;
-const STREAMS_MAX = 1_000;
+const MAX_CONTROL_BYTES = 64 * 1024;
+const MAX_STREAMS = 1_000;
 /** The maximum number of frames queued while an earlier frame's headers are being decompressed. */
-const QUEUED_FRAMES_MAX = 64;
+const MAX_QUEUED_FRAMES = 64;
 
 /** A partially received data frame. */
 interface OpenFrame {
   id: number;
   flags: number;
-  left_bytes: number;
+  leftBytes: number;
 }
 
 /**
@@ -147,11 +147,11 @@ export class SpdyConnection {
     const flags = second >>> 24;
     const length = second & 0xffffff;
     if (first >>> 31 === 0) {
-      this.openFrame = { id: first, flags, left_bytes: length };
+      this.openFrame = { id: first, flags, leftBytes: length };
       this.received = this.received.subarray(HEADER_BYTES);
       return true;
     }
-    if (length > CONTROL_BYTES_MAX) {
+    if (length > MAX_CONTROL_BYTES) {
       this.socket.destroy();
       return false;
     }
@@ -163,11 +163,11 @@ export class SpdyConnection {
   }
 
   private parseData(frame: OpenFrame): boolean {
-    if (this.received.length === 0 && frame.left_bytes > 0) return false;
-    const piece = this.received.subarray(0, frame.left_bytes);
+    if (this.received.length === 0 && frame.leftBytes > 0) return false;
+    const piece = this.received.subarray(0, frame.leftBytes);
     this.received = this.received.subarray(piece.length);
-    frame.left_bytes -= piece.length;
-    const isLast = frame.left_bytes === 0;
+    frame.leftBytes -= piece.length;
+    const isLast = frame.leftBytes === 0;
     if (isLast) this.openFrame = undefined;
     this.enqueue(() => this.dataFrame(frame.id, isLast ? frame.flags : 0, piece));
     return true;
@@ -175,7 +175,7 @@ export class SpdyConnection {
 
   private enqueue(handle: () => void | Promise<void>): void {
     this.queue.push(handle);
-    if (this.queue.length > QUEUED_FRAMES_MAX) this.hold(this.queue);
+    if (this.queue.length > MAX_QUEUED_FRAMES) this.hold(this.queue);
     if (this.handling) return;
     this.handleQueue().catch(() => {
       // Framing can't be recovered after a malformed frame, so the connection is closed.
@@ -223,7 +223,7 @@ export class SpdyConnection {
     if (!this.onStream) throw new Error("a server opens no streams");
     const id = payload.readUInt32BE(0) & 0x7fffffff;
     const headers = await this.decoder.decode(payload.subarray(10));
-    if (this.streams.size >= STREAMS_MAX || this.streams.has(id)) throw new Error("too many streams");
+    if (this.streams.size >= MAX_STREAMS || this.streams.has(id)) throw new Error("too many streams");
     const stream = new SpdyStream(this, id, headers);
     this.streams.set(id, stream);
     const block = await this.encoder.encode(new Map());

@@ -2,8 +2,8 @@ import { constants, createDeflate, createInflate, type Deflate, type Inflate } f
 import { SPDY_DICTIONARY } from "./dictionary.ts";
 
 /** Limits for decompressed headers. Real ones are a few short words. Each open stream keeps its own, however well they compress. */
-const HEADER_BYTES_MAX = 4 * 1024;
-const HEADERS_MAX = 32;
+const MAX_HEADER_BYTES = 4 * 1024;
+const MAX_HEADERS = 32;
 
 /** Decompresses headers. All headers of one direction share one zlib stream, so they must be decoded one after another. */
 export class HeaderDecoder {
@@ -15,7 +15,7 @@ export class HeaderDecoder {
   constructor() {
     this.inflate.on("data", (chunk: Buffer) => {
       this.size += chunk.length;
-      if (this.size <= HEADER_BYTES_MAX) this.chunks.push(chunk);
+      if (this.size <= MAX_HEADER_BYTES) this.chunks.push(chunk);
       else this.inflate.destroy(new Error("header block too large"));
     });
     this.inflate.on("error", (error) => (this.failed = error));
@@ -84,7 +84,7 @@ export function parseHeaders(block: Buffer): Map<string, string> {
     return value;
   };
   const count = number();
-  if (count > HEADERS_MAX) throw new Error("too many headers");
+  if (count > MAX_HEADERS) throw new Error("too many headers");
   for (let left = count; left > 0; left--) headers.set(text().toLowerCase(), text());
   return headers;
 }

@@ -1,7 +1,7 @@
 /** The flag of the last frame of a stream. */
 export const FIN = 0x01;
 /** The maximum amount of data that a stream buffers until it has a listener. */
-const BUFFERED_BYTES_MAX = 64 * 1024;
+const MAX_BUFFERED_BYTES = 64 * 1024;
 /** The accounting overhead per buffered chunk, which also bounds the number of tiny chunks. */
 const CHUNK_OVERHEAD_BYTES = 256;
 /** Size of the data frames that are sent. Short frames let the other streams get their turn. */
@@ -21,7 +21,7 @@ export class SpdyStream {
   readonly headers: ReadonlyMap<string, string>;
   private readonly connection: Connection;
   private buffered: Buffer[] = [];
-  private buffered_bytes = 0;
+  private bufferedBytes = 0;
   private endBuffered = false;
   private dataListener: ((data: Buffer) => void) | undefined;
   private endListener: (() => void) | undefined;
@@ -66,8 +66,8 @@ export class SpdyStream {
     const copy = Buffer.allocUnsafeSlow(data.length);
     data.copy(copy);
     this.buffered.push(copy);
-    this.buffered_bytes += data.length + CHUNK_OVERHEAD_BYTES;
-    if (this.buffered_bytes > BUFFERED_BYTES_MAX) this.connection.hold(this);
+    this.bufferedBytes += data.length + CHUNK_OVERHEAD_BYTES;
+    if (this.bufferedBytes > MAX_BUFFERED_BYTES) this.connection.hold(this);
   }
 
   /** For the connection. */

@@ -6,8 +6,8 @@ import { type WebSocket, WebSocketServer } from "ws";
 /** Channel of v5 for closing others: the message `[255, n]` means that no more data comes on channel n. */
 export const CLOSE = 255;
 
-const UNSENT_BYTES_MAX = 1024 * 1024;
-const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
+const MAX_UNSENT_BYTES = 1024 * 1024;
+const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 const NORMAL_CLOSURE = 1000;
 const DIGIT_ZERO = 0x30;
 
@@ -31,7 +31,7 @@ export function channelServer(protocols: readonly string[]): (request: IncomingM
     noServer: true,
     autoPong: false,
     perMessageDeflate: false,
-    maxPayload: MESSAGE_BYTES_MAX,
+    maxPayload: MAX_MESSAGE_BYTES,
     handleProtocols: (offered) => protocols.find((protocol) => offered.has(protocol)) ?? false,
   });
   return (request, socket, head) =>
@@ -68,9 +68,9 @@ class WebSocketChannels implements Channels {
     const { socket } = this;
     if (socket.readyState !== socket.OPEN) return true;
     socket.send(this.encode(channel, data), () => {
-      if (socket.bufferedAmount <= UNSENT_BYTES_MAX) for (const listener of this.drainListeners) listener();
+      if (socket.bufferedAmount <= MAX_UNSENT_BYTES) for (const listener of this.drainListeners) listener();
     });
-    return socket.bufferedAmount <= UNSENT_BYTES_MAX;
+    return socket.bufferedAmount <= MAX_UNSENT_BYTES;
   }
 
   private encode(channel: number, data: Uint8Array): Buffer | string {

@@ -1,10 +1,10 @@
 import type { Clock, Timer } from "@flotilla/base";
 
 interface Entry {
-  at_ms: number;
+  atMs: number;
   order: number;
   fn: () => void;
-  period_ms?: number;
+  periodMs?: number;
   cancelled: boolean;
 }
 
@@ -13,53 +13,53 @@ interface Entry {
  * they were set, so every run is the same.
  */
 export class FakeClock implements Clock {
-  private current_ms = 0;
+  private currentMs = 0;
   private order = 0;
   private readonly entries = new Set<Entry>();
-  private readonly epoch_ms: number;
+  private readonly epochMs: number;
 
-  constructor(epoch_ms = Date.UTC(2025, 0, 1)) {
-    this.epoch_ms = epoch_ms;
+  constructor(epochMs = Date.UTC(2025, 0, 1)) {
+    this.epochMs = epochMs;
   }
 
   now(): number {
-    return this.epoch_ms + this.current_ms;
+    return this.epochMs + this.currentMs;
   }
 
   monotonic(): number {
-    return this.current_ms;
+    return this.currentMs;
   }
 
-  setTimeout(fn: () => void, delay_ms: number): Timer {
-    return this.add({ at_ms: this.current_ms + Math.max(0, delay_ms), order: this.order++, fn, cancelled: false });
+  setTimeout(fn: () => void, delayMs: number): Timer {
+    return this.add({ atMs: this.currentMs + Math.max(0, delayMs), order: this.order++, fn, cancelled: false });
   }
 
-  setInterval(fn: () => void, period_ms: number): Timer {
-    return this.add({ at_ms: this.current_ms + period_ms, order: this.order++, fn, period_ms, cancelled: false });
+  setInterval(fn: () => void, periodMs: number): Timer {
+    return this.add({ atMs: this.currentMs + periodMs, order: this.order++, fn, periodMs, cancelled: false });
   }
 
   /** Returns the milliseconds until the next timer, or undefined if none is set. */
-  nextTimer_ms(): number | undefined {
+  nextTimerMs(): number | undefined {
     const next = this.next();
-    return next && next.at_ms - this.current_ms;
+    return next && next.atMs - this.currentMs;
   }
 
-  /** Advances the clock by `delta_ms` and fires all due timers in order. Microtasks don't run in between. */
-  advance(delta_ms: number): void {
-    const end = this.current_ms + delta_ms;
-    for (let next = this.next(); next && next.at_ms <= end; next = this.next()) this.fire(next);
-    this.current_ms = end;
+  /** Advances the clock by `deltaMs` and fires all due timers in order. Microtasks don't run in between. */
+  advance(deltaMs: number): void {
+    const end = this.currentMs + deltaMs;
+    for (let next = this.next(); next && next.atMs <= end; next = this.next()) this.fire(next);
+    this.currentMs = end;
   }
 
   /** Like `advance`, but flushes microtasks after each timer. */
-  async advanceAsync(delta_ms: number): Promise<void> {
-    const end = this.current_ms + delta_ms;
+  async advanceAsync(deltaMs: number): Promise<void> {
+    const end = this.currentMs + deltaMs;
     await flushMicrotasks();
-    for (let next = this.next(); next && next.at_ms <= end; next = this.next()) {
+    for (let next = this.next(); next && next.atMs <= end; next = this.next()) {
       this.fire(next);
       await flushMicrotasks();
     }
-    this.current_ms = end;
+    this.currentMs = end;
     await flushMicrotasks();
   }
 
@@ -76,16 +76,16 @@ export class FakeClock implements Clock {
   private next(): Entry | undefined {
     let best: Entry | undefined;
     for (const e of this.entries) {
-      if (!best || e.at_ms < best.at_ms || (e.at_ms === best.at_ms && e.order < best.order)) best = e;
+      if (!best || e.atMs < best.atMs || (e.atMs === best.atMs && e.order < best.order)) best = e;
     }
     return best;
   }
 
   private fire(entry: Entry): void {
-    this.current_ms = Math.max(this.current_ms, entry.at_ms);
-    if (entry.period_ms === undefined) this.entries.delete(entry);
+    this.currentMs = Math.max(this.currentMs, entry.atMs);
+    if (entry.periodMs === undefined) this.entries.delete(entry);
     else {
-      entry.at_ms += entry.period_ms;
+      entry.atMs += entry.periodMs;
       entry.order = this.order++;
     }
     entry.fn();

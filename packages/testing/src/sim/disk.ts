@@ -8,10 +8,10 @@ export class SimDisk<W> {
   private readonly written: W[] = [];
   private readonly waiting: { write: W; done: () => void }[] = [];
   /** The running sync: how many of the waiting writes it covers, and how many steps it still takes. */
-  private sync: { count: number; left_steps: number } | undefined;
+  private sync: { count: number; leftSteps: number } | undefined;
   private readonly random: Random;
   /** The greatest number of steps that a sync may take. */
-  sync_steps_max = 1;
+  maxSyncSteps = 1;
 
   constructor(random: Random) {
     this.random = random;
@@ -25,8 +25,8 @@ export class SimDisk<W> {
   /** Lets one step of time pass. A sync covers all writes that are waiting when it begins (group commit). */
   step(): void {
     if (this.waiting.length === 0) return;
-    this.sync ??= { count: this.waiting.length, left_steps: 1 + randomInt(this.random, this.sync_steps_max) };
-    if (--this.sync.left_steps > 0) return;
+    this.sync ??= { count: this.waiting.length, leftSteps: 1 + randomInt(this.random, this.maxSyncSteps) };
+    if (--this.sync.leftSteps > 0) return;
     const synced = this.waiting.splice(0, this.sync.count);
     this.sync = undefined;
     for (const { write } of synced) this.written.push(write);

@@ -6,10 +6,10 @@ export interface NetworkFaults {
   loss: number;
   duplication: number;
   /** The greatest number of steps that a message may take. With more than one step, messages may overtake each other. */
-  delay_steps_max: number;
+  maxDelaySteps: number;
 }
 
-export const QUIET: NetworkFaults = { loss: 0, duplication: 0, delay_steps_max: 1 };
+export const QUIET: NetworkFaults = { loss: 0, duplication: 0, maxDelaySteps: 1 };
 
 interface InFlight<M> {
   readonly to: number;
@@ -36,7 +36,7 @@ export class SimNetwork<M> {
     if (this.cuts.has(`${from}>${to}`) || this.random.next() < this.faults.loss) return;
     const copies = this.random.next() < this.faults.duplication ? 2 : 1;
     for (let i = 0; i < copies; i++) {
-      this.inFlight.push({ to, message, due: this.now + 1 + randomInt(this.random, this.faults.delay_steps_max) });
+      this.inFlight.push({ to, message, due: this.now + 1 + randomInt(this.random, this.faults.maxDelaySteps) });
     }
   }
 

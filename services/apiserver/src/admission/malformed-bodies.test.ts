@@ -49,7 +49,7 @@ const deps = { store, random, clock: new FakeClock(), authorizer: alwaysAllow, d
 const admission = createAdmission(
   enabledPlugins(deps as unknown as AdmissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]),
 );
-const context: WriteContext = { now_ms: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
+const context: WriteContext = { nowMs: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
 
 const POD_SPEC = { containers: [{ name: "c", image: "i" }] };
 const TEMPLATE = { metadata: { labels: { a: "b" } }, spec: POD_SPEC };
@@ -66,11 +66,11 @@ async function create(def: ResourceDefinition, object: KubeObject): Promise<Kube
   object.metadata ??= {};
   const attributes = attributesFor({ ...def, namespace: def.namespaced ? "ns" : "" });
   applyDefaults(def, object);
-  trackManagedFields(def, object, undefined, { manager: "m", now_ms: 0 });
+  trackManagedFields(def, object, undefined, { manager: "m", nowMs: 0 });
   await admission.mutate(attributes, object, undefined);
   beforeCreate(def, object, context);
   await admission.validate(attributes, object, undefined);
-  toTable(def, [object], { now_ms: 0, version: "v1", includeObject: "Object", noHeaders: false, metadata: {} } as never);
+  toTable(def, [object], { nowMs: 0, version: "v1", includeObject: "Object", noHeaders: false, metadata: {} } as never);
   return object;
 }
 
@@ -78,7 +78,7 @@ async function update(def: ResourceDefinition, object: KubeObject, live: KubeObj
   object.metadata ??= {};
   const attributes = attributesFor({ ...def, operation: "UPDATE", namespace: def.namespaced ? "ns" : "" });
   applyDefaults(def, object);
-  trackManagedFields(def, object, live, { manager: "m", now_ms: 0 });
+  trackManagedFields(def, object, live, { manager: "m", nowMs: 0 });
   await admission.mutate(attributes, object, live);
   beforeUpdate(def, undefined, object, live, context);
   await admission.validate(attributes, object, live);
@@ -89,7 +89,7 @@ type WriteMode = (def: ResourceDefinition, live: KubeObject, path: Path, value: 
 
 const fullObject = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) =>
   withValueAt({ ...live, apiVersion: groupVersion(def.group, def.version), kind: def.kind }, path, value) as KubeObject;
-const apply = { manager: "other", force: true, now_ms: 0 };
+const apply = { manager: "other", force: true, nowMs: 0 };
 
 const WRITE_MODES: Record<string, WriteMode> = {
   "create from JSON": (def, live, path, value) => {

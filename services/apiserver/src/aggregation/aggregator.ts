@@ -196,7 +196,7 @@ export class Aggregator {
     if (remote.available && !available) remote.outages.set(verdict.reason, (remote.outages.get(verdict.reason) ?? 0) + 1);
     remote.available = available;
     await this.writeCondition(name, verdict);
-    return { requeueAfter_ms: available ? PROBE_MS : RETRY_MS };
+    return { requeueAfterMs: available ? PROBE_MS : RETRY_MS };
   }
 
   private async checkAvailability(remote: Remote): Promise<Verdict> {

@@ -52,7 +52,7 @@ export async function startAuthenticationConfig(
     },
   });
   const changes = cachedChanges(store, "configmaps", { namespace: NAMESPACE, name: NAME });
-  controller.watch(changes, () => KEY, { debounce_ms: DEBOUNCE_MS });
+  controller.watch(changes, () => KEY, { debounceMs: DEBOUNCE_MS });
   certificates.onRenewed(() => controller.queue.add(KEY));
   controller.queue.add(KEY);
   controller.start(signal);
@@ -78,18 +78,18 @@ export function trustData(clientCa: string | undefined, header: RequestHeaderCon
 }
 
 /** Merges this server's data into that of the ConfigMap. Each CA and each name appears once, and expired CAs are removed. */
-export function combined(known: Data, local: Data, now_ms: number): Data {
+export function combined(known: Data, local: Data, nowMs: number): Data {
   const result: Data = { ...known };
   for (const [key, value] of Object.entries(local)) {
     const before = known[key];
-    if (key.endsWith("-ca-file")) result[key] = combinedBundle(before, value, now_ms);
+    if (key.endsWith("-ca-file")) result[key] = combinedBundle(before, value, nowMs);
     else result[key] = JSON.stringify([...new Set([...listOf(before), ...listOf(value)])]);
   }
   return result;
 }
 
-function combinedBundle(before: string | undefined, local: string, now_ms: number): string {
-  const valid = (bundle: string) => parseBundle(bundle).filter(({ validToDate }) => validToDate.getTime() > now_ms);
+function combinedBundle(before: string | undefined, local: string, nowMs: number): string {
+  const valid = (bundle: string) => parseBundle(bundle).filter(({ validToDate }) => validToDate.getTime() > nowMs);
   const localFingerprints = valid(local).map(({ fingerprint256 }) => fingerprint256);
   const all = new Map([...valid(before ?? ""), ...valid(local)].map((certificate) => [certificate.fingerprint256, certificate]));
   // If there are no CAs of other servers, the text of this server's file is used as it is.

@@ -75,10 +75,10 @@ function localService(
   { group, version }: GroupVersion,
   priority: { group: number; version: number },
   managed: "onstart" | "true",
-  now_ms: number,
+  nowMs: number,
 ): KubeObject & APIService {
   const condition = {
-    lastTransitionTime: rfc3339(now_ms),
+    lastTransitionTime: rfc3339(nowMs),
     message: "Local APIServices are always available",
     reason: "Local",
     status: "True",

@@ -14,7 +14,7 @@ export interface ProxyClient {
   key?: string;
 }
 
-const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 const TIMEOUT_MS = 5_000;
 
 /** Finds the addresses and TLS settings of extension servers, and fetches JSON documents from them. */
@@ -78,7 +78,7 @@ export class RemoteClient {
         let size = 0;
         response.on("data", (chunk: Buffer) => {
           size += chunk.length;
-          if (size > RESPONSE_BYTES_MAX) outgoing.destroy(new Error("the response is too large"));
+          if (size > MAX_RESPONSE_BYTES) outgoing.destroy(new Error("the response is too large"));
           else chunks.push(chunk);
         });
         response.on("error", (error) => fail(error.message));
@@ -88,7 +88,7 @@ export class RemoteClient {
           try {
             const bytes = Buffer.concat(chunks);
             const text =
-              response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: RESPONSE_BYTES_MAX }) : bytes;
+              response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: MAX_RESPONSE_BYTES }) : bytes;
             const json: unknown = readJson(text.toString());
             if (isObject(json)) resolve({ url, json });
             else fail("the response is not a JSON object");

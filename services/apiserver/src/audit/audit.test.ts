@@ -26,7 +26,7 @@ function callOf(method: string, target: string, user = "jane", groups: string[] 
     userAgent: "test",
     credentials: {},
     annotations: {},
-    now_ms: 1_000,
+    nowMs: 1_000,
     user: { name: user, groups },
     body: () => Promise.resolve(Buffer.from(body)),
     signal: new AbortController().signal,

@@ -64,7 +64,7 @@ export class Audit {
     this.deps.metrics.decided(decision.level);
     if (decision.level === "None") return undefined;
     const body = decision.level === "Metadata" ? () => undefined : captureBody(call);
-    return { call, originalUser: call.user, decision, received_ms: call.now_ms, body };
+    return { call, originalUser: call.user, decision, receivedMs: call.nowMs, body };
   }
 
   private async failed(context: AuditContext, error: unknown): Promise<void> {

@@ -39,7 +39,7 @@ function setup(more: Partial<BatchOptions> = {}) {
   const clock = new FakeClock();
   const sink = new BlockingSink();
   const losses: string[] = [];
-  const options = { bufferMax: 10, batchMax: 3, wait_ms: 1_000, throttle: undefined, concurrencyMax: 2, ...more };
+  const options = { bufferMax: 10, batchMax: 3, waitMs: 1_000, throttle: undefined, concurrencyMax: 2, ...more };
   const backend = new BufferedBackend(clock, sink, options, (plugin, count, { message }) => losses.push(`${plugin} ${count}: ${message}`));
   let id = 0;
   const record = async (count: number) => {
@@ -95,7 +95,7 @@ test("closing sends the remaining events; later ones are lost", async () => {
   assert.ok(sink.closed);
   await record(1);
   assert.deepEqual(losses, ["buffered 1: audit backend shut down"]);
-  assert.equal(clock.nextTimer_ms(), undefined, "no timer is left");
+  assert.equal(clock.nextTimerMs(), undefined, "no timer is left");
 });
 
 test("oversized events are truncated, and dropped if still too large", () => {
@@ -107,7 +107,7 @@ test("oversized events are truncated, and dropped if still too large", () => {
     eventOf(4, { level: "Metadata", userAgent: long }),
     eventOf(5),
   ];
-  const { batches, tooLong } = fit(events, { eventMax_bytes: 150, batchMax_bytes: 130 });
+  const { batches, tooLong } = fit(events, { eventMaxBytes: 150, batchMaxBytes: 130 });
   assert.equal(tooLong, 2);
   assert.deepEqual(
     batches.map((batch) => batch.map(({ auditID }) => auditID).join(" ")),

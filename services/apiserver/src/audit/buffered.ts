@@ -9,7 +9,7 @@ export interface BatchOptions {
   bufferMax: number;
   batchMax: number;
   /** Time after which a batch is sent although it isn't full. */
-  wait_ms: number;
+  waitMs: number;
   /** Limits the rate of batches. Undefined if they are sent as fast as the sink takes them. */
   throttle: { perSecond: number; burst: number } | undefined;
   /** Number of batches that can be sent at the same time. */
@@ -19,7 +19,7 @@ export interface BatchOptions {
 /**
  * The batch audit mode: requests enqueue their events without blocking (upstream's plugin/buffered).
  * 1. At most `bufferMax` events are queued, and at most `concurrencyMax` batches are in flight. Further events are dropped and counted.
- * 2. A full batch is sent immediately, any other after `wait_ms`. `close` flushes the rest.
+ * 2. A full batch is sent immediately, any other after `waitMs`. `close` flushes the rest.
  */
 export class BufferedBackend implements AuditBackend {
   private readonly clock: Clock;
@@ -81,7 +81,7 @@ export class BufferedBackend implements AuditBackend {
         this.timer = undefined;
         this.due = true;
         this.wake();
-      }, this.options.wait_ms);
+      }, this.options.waitMs);
     }
   }
 

@@ -32,7 +32,7 @@ export interface AuditContext {
   /** The user who sent the request, before any impersonation. */
   originalUser: User;
   decision: Decision;
-  received_ms: number;
+  receivedMs: number;
   /** Returns the body, or undefined if the request's operation hasn't read it yet. */
   body(): Uint8Array | undefined;
 }
@@ -47,9 +47,9 @@ export interface Outcome {
 }
 
 export function eventOf(
-  { call, originalUser, decision, received_ms }: Omit<AuditContext, "body">,
+  { call, originalUser, decision, receivedMs }: Omit<AuditContext, "body">,
   stage: Stage,
-  now_ms: number,
+  nowMs: number,
   outcome?: Outcome,
 ): AuditEvent {
   const { level, omitManagedFields } = decision;
@@ -73,8 +73,8 @@ export function eventOf(
     ...(outcome ? { responseStatus: statusOf(outcome) } : {}),
     ...(bodies && outcome?.body !== undefined ? { requestObject: strip(outcome.body) } : {}),
     ...(responseObject === undefined ? {} : { responseObject: strip(responseObject) }),
-    requestReceivedTimestamp: rfc3339Micro(received_ms),
-    stageTimestamp: rfc3339Micro(now_ms),
+    requestReceivedTimestamp: rfc3339Micro(receivedMs),
+    stageTimestamp: rfc3339Micro(nowMs),
     ...(outcome && Object.keys(outcome.annotations).length > 0 ? { annotations: annotationsOf(outcome, bodies) } : {}),
   };
 }

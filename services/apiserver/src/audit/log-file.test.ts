@@ -13,7 +13,7 @@ const LINE = (i: number) => `line ${i} ${"x".repeat(10)}\n`;
 async function inTempDir(run: (dir: string, open: (more: Partial<LogFileOptions>) => LogFile, clock: FakeClock) => Promise<void>) {
   const dir = mkdtempSync(join(tmpdir(), "audit-"));
   const clock = new FakeClock();
-  const defaults = { path: join(dir, "audit.log"), maxSize_bytes: 20, maxBackups: 0, maxAge_ms: 0, compress: false };
+  const defaults = { path: join(dir, "audit.log"), maxSizeBytes: 20, maxBackups: 0, maxAgeMs: 0, compress: false };
   try {
     await run(dir, (more) => new LogFile(clock, { ...defaults, ...more }), clock);
   } finally {
@@ -38,7 +38,7 @@ test("rotated files are deleted by age; other files in the directory are kept", 
   inTempDir(async (dir, open, clock) => {
     const other = open({ path: join(dir, "audit-other.log") });
     await other.write(LINE(0));
-    const file = open({ maxAge_ms: 5_000 });
+    const file = open({ maxAgeMs: 5_000 });
     for (let i = 0; i < 4; i++) {
       await file.write(LINE(i));
       clock.advance(3_000);
@@ -74,7 +74,7 @@ test("several rotations within a millisecond overwrite nothing, compressed or no
 });
 
 test("a write to a full disk fails without crashing the process", { skip: !existsSync("/dev/full") && "no /dev/full here" }, async () => {
-  const file = new LogFile(new FakeClock(), { path: "/dev/full", maxSize_bytes: 0, maxBackups: 0, maxAge_ms: 0, compress: false });
+  const file = new LogFile(new FakeClock(), { path: "/dev/full", maxSizeBytes: 0, maxBackups: 0, maxAgeMs: 0, compress: false });
   await assert.rejects(file.write(LINE(1)), /ENOSPC/);
   await assert.rejects(file.write(LINE(2)), /ENOSPC/);
   await file.close();
@@ -85,7 +85,7 @@ test("a partially written line is truncated when the disk is full", () =>
     const path = join(dir, "audit.log");
     const program = `
       import { LogFile } from "${new URL("./log-file.ts", import.meta.url)}";
-      const file = new LogFile({}, { path: "${path}", maxSize_bytes: 0, maxBackups: 0, maxAge_ms: 0, compress: false });
+      const file = new LogFile({}, { path: "${path}", maxSizeBytes: 0, maxBackups: 0, maxAgeMs: 0, compress: false });
       await file.write("a".repeat(400) + "\\n");
       await file.write("b".repeat(4000) + "\\n").catch(({ code }) => console.log(code));
       await file.write("c\\n");`;

@@ -9,11 +9,11 @@ export interface LogFileOptions {
   /** Path of the file, or "-" for standard output. */
   path: string;
   /** Size at which the file is rotated. 0 disables rotation. */
-  maxSize_bytes: number;
+  maxSizeBytes: number;
   /** Number of rotated files to keep. 0 keeps all. */
   maxBackups: number;
   /** Age at which rotated files are deleted. 0 keeps them forever. */
-  maxAge_ms: number;
+  maxAgeMs: number;
   /** Whether rotated files are compressed. */
   compress: boolean;
 }
@@ -25,7 +25,7 @@ interface PendingWrite {
 }
 
 /** Pending lines are written together up to this size. */
-const BATCH_BYTES_MAX = 1024 * 1024;
+const MAX_BATCH_BYTES = 1024 * 1024;
 const BACKUP_TIME = /-(\d{4}-\d{2}-\d{2}T\d{2}-\d{2}-\d{2}\.\d{3})$/;
 const STDOUT = 1;
 const writeFully = promisify(write);
@@ -36,7 +36,7 @@ const truncateFile = promisify(ftruncate);
  * A self-rotating log file: when name.ext is full, it is renamed to name-TIME.ext, as by upstream's lumberjack. If the disk is full, lines
  * are dropped, but the process keeps running.
  * 1. Lines are written in the order of the calls to `write`. Failed writes are reported to their callers, and leave no partial line.
- * 2. `fd` is open for appending at `path`; `size_bytes` is its length.
+ * 2. `fd` is open for appending at `path`; `sizeBytes` is its length.
  */
 export class LogFile {
   private readonly clock: Clock;
@@ -45,7 +45,7 @@ export class LogFile {
   private readonly waiting: PendingWrite[] = [];
   private writing: Promise<void> | undefined;
   private fd: number;
-  private size_bytes: number;
+  private sizeBytes: number;
 
   /** @throws Error if the file can't be opened for writing. */
   constructor(clock: Clock, options: LogFileOptions, log: Logger = silentLogger) {
@@ -55,7 +55,7 @@ export class LogFile {
     const { path } = options;
     if (path !== "-") mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
     this.fd = path === "-" ? STDOUT : openSync(path, "a", 0o600);
-    this.size_bytes = path === "-" ? 0 : fstatSync(this.fd).size;
+    this.sizeBytes = path === "-" ? 0 : fstatSync(this.fd).size;
   }
 
   /** Resolves when the lines have been handed to the operating system. @throws Error if that fails. */
@@ -88,33 +88,33 @@ export class LogFile {
 
   /** Takes as many waiting lines as fit into one write and into the file, but at least one. */
   private takeBatch(): PendingWrite[] {
-    const { maxSize_bytes } = this.options;
-    const available_bytes = maxSize_bytes > 0 ? Math.max(0, maxSize_bytes - this.size_bytes) || maxSize_bytes : BATCH_BYTES_MAX;
+    const { maxSizeBytes } = this.options;
+    const availableBytes = maxSizeBytes > 0 ? Math.max(0, maxSizeBytes - this.sizeBytes) || maxSizeBytes : MAX_BATCH_BYTES;
     let size = 0;
     let count = 0;
     for (const { bytes } of this.waiting) {
       size += bytes.length;
-      if (count > 0 && size > Math.min(available_bytes, BATCH_BYTES_MAX)) break;
+      if (count > 0 && size > Math.min(availableBytes, MAX_BATCH_BYTES)) break;
       count++;
     }
     return this.waiting.splice(0, count);
   }
 
   private async append(bytes: Buffer): Promise<void> {
-    const { maxSize_bytes } = this.options;
-    if (maxSize_bytes > 0 && this.size_bytes > 0 && this.size_bytes + bytes.length > maxSize_bytes) await this.rotate();
+    const { maxSizeBytes } = this.options;
+    if (maxSizeBytes > 0 && this.sizeBytes > 0 && this.sizeBytes + bytes.length > maxSizeBytes) await this.rotate();
     try {
       for (let offset = 0; offset < bytes.length; ) {
         offset += (await writeFully(this.fd, bytes, offset, bytes.length - offset, null)).bytesWritten;
       }
     } catch (error) {
       // A full disk may have caused a partial write. Devices and pipes can't be truncated.
-      await truncateFile(this.fd, this.size_bytes).catch((cause) => {
+      await truncateFile(this.fd, this.sizeBytes).catch((cause) => {
         if (!hasErrorCode(cause, "EINVAL")) this.log.warn("failed to remove a partial line from the audit log", { error: cause });
       });
       throw error;
     }
-    this.size_bytes += bytes.length;
+    this.sizeBytes += bytes.length;
   }
 
   private async rotate(): Promise<void> {
@@ -124,7 +124,7 @@ export class LogFile {
     await rename(path, backup);
     const full = this.fd;
     this.fd = openSync(path, "a", 0o600);
-    this.size_bytes = 0;
+    this.sizeBytes = 0;
     await closeFile(full);
     // The lines have been written already, so errors are only logged. The file stays uncompressed, or the next rotation deletes
     // old files.
@@ -137,14 +137,14 @@ export class LogFile {
     const { path } = this.options;
     const extension = extname(path);
     const stem = path.slice(0, path.length - extension.length);
-    for (let at_ms = this.clock.now(); ; at_ms++) {
-      const name = `${stem}-${new Date(at_ms).toISOString().replaceAll(":", "-").slice(0, -1)}${extension}`;
+    for (let atMs = this.clock.now(); ; atMs++) {
+      const name = `${stem}-${new Date(atMs).toISOString().replaceAll(":", "-").slice(0, -1)}${extension}`;
       if (!existsSync(name) && !existsSync(`${name}.gz`)) return name;
     }
   }
 
   private async prune(): Promise<void> {
-    const { path, maxBackups, maxAge_ms } = this.options;
+    const { path, maxBackups, maxAgeMs } = this.options;
     const extension = extname(path);
     const stem = basename(path, extension);
     const backups = (await readdir(dirname(path))).flatMap((name) => {
@@ -154,9 +154,9 @@ export class LogFile {
     });
     const newestFirst = backups.sort((a, b) => (a.time < b.time ? 1 : -1));
     for (const [index, { name, time }] of newestFirst.entries()) {
-      const written_ms = Date.parse(`${time.slice(0, 10)}T${time.slice(11).replace(/^(\d\d)-(\d\d)-/, "$1:$2:")}Z`);
+      const writtenMs = Date.parse(`${time.slice(0, 10)}T${time.slice(11).replace(/^(\d\d)-(\d\d)-/, "$1:$2:")}Z`);
       const tooMany = maxBackups > 0 && index >= maxBackups;
-      const tooOld = maxAge_ms > 0 && this.clock.now() - written_ms > maxAge_ms;
+      const tooOld = maxAgeMs > 0 && this.clock.now() - writtenMs > maxAgeMs;
       if (tooMany || tooOld) await rm(join(dirname(path), name), { force: true });
     }
   }

@@ -9,16 +9,16 @@ const LOG_INTERVAL_MS = 1_000;
 
 /** Counts lost events, and logs their number at most once a second. */
 export function reportLosses(clock: Clock, log: Logger, metrics: AuditMetrics): ReportLoss {
-  const unlogged = new Map<string, { count: number; last_ms: number }>();
+  const unlogged = new Map<string, { count: number; lastMs: number }>();
   return (plugin, count, error) => {
     metrics.lost(plugin, count);
     const now = clock.monotonic();
-    const state = unlogged.get(plugin) ?? { count: 0, last_ms: Number.NEGATIVE_INFINITY };
+    const state = unlogged.get(plugin) ?? { count: 0, lastMs: Number.NEGATIVE_INFINITY };
     unlogged.set(plugin, state);
     state.count += count;
-    if (now - state.last_ms < LOG_INTERVAL_MS) return;
+    if (now - state.lastMs < LOG_INTERVAL_MS) return;
     log.error("audit events were lost", { plugin, events: state.count, error: error.message });
     state.count = 0;
-    state.last_ms = now;
+    state.lastMs = now;
   };
 }

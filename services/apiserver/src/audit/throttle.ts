@@ -6,21 +6,21 @@ export class Throttle {
   private readonly perSecond: number;
   private readonly burst: number;
   private tokens: number;
-  private filled_ms: number;
+  private filledMs: number;
 
   constructor(clock: Clock, { perSecond, burst }: { perSecond: number; burst: number }) {
     this.clock = clock;
     this.perSecond = perSecond;
     this.burst = burst;
     this.tokens = burst;
-    this.filled_ms = clock.monotonic();
+    this.filledMs = clock.monotonic();
   }
 
   /** Resolves when a token is available, or immediately when the signal aborts. Only one caller may wait at a time. */
   async take(signal: AbortSignal): Promise<void> {
     const now = this.clock.monotonic();
-    this.tokens = Math.min(this.burst, this.tokens + ((now - this.filled_ms) / 1000) * this.perSecond);
-    this.filled_ms = now;
+    this.tokens = Math.min(this.burst, this.tokens + ((now - this.filledMs) / 1000) * this.perSecond);
+    this.filledMs = now;
     this.tokens--;
     if (this.tokens < 0) await sleep(this.clock, (-this.tokens / this.perSecond) * 1000, signal);
   }

@@ -3,8 +3,8 @@ import type { AuditEvent } from "./event.ts";
 import type { ReportLoss } from "./losses.ts";
 
 export interface TruncateOptions {
-  eventMax_bytes: number;
-  batchMax_bytes: number;
+  eventMaxBytes: number;
+  batchMaxBytes: number;
 }
 
 const TRUNCATED = "audit.k8s.io/truncated";
@@ -15,30 +15,30 @@ const TRUNCATED = "audit.k8s.io/truncated";
  */
 export function fit(
   events: readonly AuditEvent[],
-  { eventMax_bytes, batchMax_bytes }: TruncateOptions,
+  { eventMaxBytes, batchMaxBytes }: TruncateOptions,
 ): { batches: AuditEvent[][]; tooLong: number } {
   const batches: AuditEvent[][] = [];
   let tooLong = 0;
-  let size_bytes = 0;
+  let sizeBytes = 0;
   for (const event of events) {
     let fitting = event;
     let bytes = lengthOf(event);
-    if (bytes > eventMax_bytes && event.level.startsWith("Request")) {
+    if (bytes > eventMaxBytes && event.level.startsWith("Request")) {
       const { requestObject: _, responseObject: __, ...rest } = event;
       fitting = { ...rest, annotations: { ...event.annotations, [TRUNCATED]: "true" } };
       bytes = lengthOf(fitting);
     }
-    if (bytes > eventMax_bytes) {
+    if (bytes > eventMaxBytes) {
       tooLong++;
       continue;
     }
     let batch = batches.at(-1);
-    if (!batch || size_bytes + bytes > batchMax_bytes) {
+    if (!batch || sizeBytes + bytes > batchMaxBytes) {
       batch = [];
       batches.push(batch);
-      size_bytes = 0;
+      sizeBytes = 0;
     }
-    size_bytes += bytes;
+    sizeBytes += bytes;
     batch.push(fitting);
   }
   return { batches, tooLong };

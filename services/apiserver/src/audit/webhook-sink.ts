@@ -6,18 +6,18 @@ import type { AuditEvent } from "./event.ts";
 
 export interface WebhookOptions {
   /** Time before the first retry. Each further retry waits 1.5 times as long as the one before. */
-  backoff_ms: number;
+  backoffMs: number;
 }
 
 /** Address and credentials of the webhook that receives the events. */
 export type WebhookTarget = Pick<ClientConfig, "server" | "tls"> & { token: () => string | undefined };
 
-const ATTEMPTS_MAX = 5;
+const MAX_ATTEMPTS = 5;
 const BACKOFF_FACTOR = 1.5;
 const BACKOFF_JITTER = 0.2;
-const POST_MS_MAX = 30_000;
+const MAX_POST_MS = 30_000;
 /** Time that the last requests have to finish when the sink is closed. */
-const CLOSE_MS_MAX = 5_000;
+const MAX_CLOSE_MS = 5_000;
 
 /** Posts events as an EventList of audit.k8s.io/v1. Failed requests are retried a few times, since their events would be lost. */
 export class WebhookSink implements Sink {
@@ -47,21 +47,21 @@ export class WebhookSink implements Sink {
 
   async close(): Promise<void> {
     this.closing.abort();
-    await Promise.race([Promise.allSettled(this.posting), sleep(this.clock, CLOSE_MS_MAX, this.abortRequests.signal)]);
+    await Promise.race([Promise.allSettled(this.posting), sleep(this.clock, MAX_CLOSE_MS, this.abortRequests.signal)]);
     this.abortRequests.abort();
     (await this.http)?.close();
   }
 
   private async postWithRetry(body: Buffer): Promise<void> {
     for (let attempt = 1; ; attempt++) {
-      const last = attempt >= ATTEMPTS_MAX || this.closing.signal.aborted;
+      const last = attempt >= MAX_ATTEMPTS || this.closing.signal.aborted;
       try {
         return await this.post(body);
       } catch (error) {
         if (last) throw error;
       }
-      const wait_ms = this.options.backoff_ms * BACKOFF_FACTOR ** (attempt - 1);
-      await sleep(this.clock, jitter(this.random, wait_ms, BACKOFF_JITTER), this.closing.signal);
+      const waitMs = this.options.backoffMs * BACKOFF_FACTOR ** (attempt - 1);
+      await sleep(this.clock, jitter(this.random, waitMs, BACKOFF_JITTER), this.closing.signal);
     }
   }
 
@@ -77,7 +77,7 @@ export class WebhookSink implements Sink {
       path: "",
       headers,
       body,
-      timeout_ms: POST_MS_MAX,
+      timeoutMs: MAX_POST_MS,
       signal: this.abortRequests.signal,
     });
     for await (const _ of responseBody);

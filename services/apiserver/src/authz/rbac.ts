@@ -7,8 +7,8 @@ import type { WatchCache } from "../storage/watch-cache.ts";
 import { type Attributes, type Authorizer, type Decision, NO_OPINION, type PolicyRule } from "./authorizer.ts";
 import { ruleAllows } from "./rules.ts";
 
-const DECISIONS_MAX = 20_000;
-const KEY_LENGTH_MAX = 1_024;
+const MAX_DECISIONS = 20_000;
+const MAX_KEY_LENGTH = 1_024;
 
 interface Grant {
   rules: readonly PolicyRule[];
@@ -51,8 +51,8 @@ export class RbacAuthorizer implements Authorizer {
     if (known) return known;
     const decision = this.decide(a);
     // Clients control the path length, so long keys are not cached, to bound memory.
-    if (key.length > KEY_LENGTH_MAX) return decision;
-    if (this.decisions.size >= DECISIONS_MAX) this.decisions.clear();
+    if (key.length > MAX_KEY_LENGTH) return decision;
+    if (this.decisions.size >= MAX_DECISIONS) this.decisions.clear();
     this.decisions.set(key, decision);
     return decision;
   }

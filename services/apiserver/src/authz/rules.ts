@@ -20,7 +20,7 @@ function resourceMatches(pattern: string, resource: string, subresource: string)
 }
 
 /** A rule grants each combination of its verbs, groups, resources and names, so 2 KB can be 100,000,000 permissions to check. */
-const PERMISSIONS_MAX = 50_000;
+const MAX_PERMISSIONS = 50_000;
 
 function permissionCount({ verbs = [], apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] }: PolicyRule): number {
   // Empty lists count as one, because `split` still loops over the others.
@@ -33,8 +33,8 @@ function permissionCount({ verbs = [], apiGroups = [], resources = [], resourceN
  * @throws ApiError RequestEntityTooLarge
  */
 export function uncovered(owned: readonly PolicyRule[], requested: readonly PolicyRule[]): PolicyRule[] {
-  if (requested.reduce((sum, rule) => sum + permissionCount(rule), 0) > PERMISSIONS_MAX) {
-    const problem = `a role with more than ${PERMISSIONS_MAX} permissions needs the verb "escalate" or "bind"`;
+  if (requested.reduce((sum, rule) => sum + permissionCount(rule), 0) > MAX_PERMISSIONS) {
+    const problem = `a role with more than ${MAX_PERMISSIONS} permissions needs the verb "escalate" or "bind"`;
     throw apiError("RequestEntityTooLarge", `Request entity too large: ${problem}`);
   }
   return requested.flatMap(split).filter((one) => !owned.some((rule) => covers(rule, one)));

@@ -13,19 +13,19 @@ const SHARE_FRACTION = 0.05;
 export function eventHook(
   store: Pick<EtcdStore, "grantLease" | "revokeLease">,
   clock: Pick<Clock, "monotonic">,
-  ttl_seconds: number,
+  ttlSeconds: number,
   log: Logger = silentLogger,
 ): StoreHook {
-  const share_ms = Math.max(1_000, ttl_seconds * 1_000 * SHARE_FRACTION);
-  const lifetime_seconds = Math.ceil(ttl_seconds + share_ms / 1_000);
-  let shared: { lease: Promise<string>; granted_ms: number } | undefined;
-  const granted: { id: string; end_ms: number }[] = [];
+  const shareMs = Math.max(1_000, ttlSeconds * 1_000 * SHARE_FRACTION);
+  const lifetimeSeconds = Math.ceil(ttlSeconds + shareMs / 1_000);
+  let shared: { lease: Promise<string>; grantedMs: number } | undefined;
+  const granted: { id: string; endMs: number }[] = [];
   const report = (error: unknown) => {
     // Usually the lease has expired already.
     if (!(error instanceof RpcError && error.code === Code.NOT_FOUND)) log.warn("failed to revoke a lease of events", { error });
   };
-  const revokeExpired = (now_ms: number) => {
-    while (granted[0] && granted[0].end_ms < now_ms) {
+  const revokeExpired = (nowMs: number) => {
+    while (granted[0] && granted[0].endMs < nowMs) {
       store.revokeLease(granted[0].id).catch(report);
       granted.shift();
     }
@@ -33,12 +33,12 @@ export function eventHook(
   return {
     lease: () => {
       const now = clock.monotonic();
-      if (!shared || now - shared.granted_ms > share_ms) {
+      if (!shared || now - shared.grantedMs > shareMs) {
         revokeExpired(now);
-        const lease = store.grantLease(lifetime_seconds);
-        shared = { lease, granted_ms: now };
+        const lease = store.grantLease(lifetimeSeconds);
+        shared = { lease, grantedMs: now };
         lease.then(
-          (id) => granted.push({ id, end_ms: now + lifetime_seconds * 1_000 }),
+          (id) => granted.push({ id, endMs: now + lifetimeSeconds * 1_000 }),
           () => (shared = undefined),
         );
       }

@@ -15,8 +15,7 @@ test("the endpoints are the running servers, and a server that stops is removed 
   const ports = new Allocator(ctx.store, seededRandom(1), numberRecords("node-ports"), { first: 1, last: 1_000, reserved: 16 });
   const network = { families: ["IPv4" as const], addresses: new ServiceAddresses(ctx), ports };
   const hooks = new Map([["services", serviceHook(network)]]);
-  const server = (address: string) =>
-    new KubernetesService({ ...ctx, hooks }, { address, port: 6443, serviceRanges, leaseTtl_seconds: 15 });
+  const server = (address: string) => new KubernetesService({ ...ctx, hooks }, { address, port: 6443, serviceRanges, leaseTtlSeconds: 15 });
   const published = () =>
     (cachedObject(store, "endpoints", "default", "kubernetes")?.subsets ?? []).flatMap((s) => s.addresses!.map(({ ip }) => ip));
 

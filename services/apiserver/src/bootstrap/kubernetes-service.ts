@@ -14,7 +14,7 @@ const LEASES = "masterleases";
 const REFRESH_FRACTION = 2 / 3;
 /** How often the Service is checked, as in upstream. After `kubectl delete all --all`, it is missing for no longer than this. */
 const ENSURE_MS = 10_000;
-const LEAVE_MS_MAX = 1_000;
+const MAX_LEAVE_MS = 1_000;
 const NAME = "kubernetes";
 const NAMESPACE = "default";
 const LABELS = { component: "apiserver", provider: "kubernetes" };
@@ -25,7 +25,7 @@ export interface Advertised {
   /** The service CIDRs. The first address of the first CIDR belongs to the Service `kubernetes`. */
   serviceRanges: readonly IpRange[];
   /** Time after which the address of a killed server disappears from the endpoints. */
-  leaseTtl_seconds: number;
+  leaseTtlSeconds: number;
 }
 
 /**
@@ -53,16 +53,16 @@ export class KubernetesService {
       reconcile: async () => {
         await this.writeEndpoints();
         // Users can change or delete the endpoints, so they are resynced periodically.
-        return { requeueAfter_ms: ENSURE_MS };
+        return { requeueAfterMs: ENSURE_MS };
       },
     });
     endpoints.watch(cachedEvents(ctx.store, "masterleases"), () => NAME);
     endpoints.start(signal);
-    const refresh_ms = Math.round(this.advertised.leaseTtl_seconds * 1000 * REFRESH_FRACTION);
+    const refreshMs = Math.round(this.advertised.leaseTtlSeconds * 1000 * REFRESH_FRACTION);
     this.loops = [
       endpoints,
-      repeat(ctx, signal, { name: "apiserver-lease", period_ms: refresh_ms, work: () => this.refresh() }),
-      repeat(ctx, signal, { name: "kubernetes-service", period_ms: ENSURE_MS, work: () => this.ensureService() }),
+      repeat(ctx, signal, { name: "apiserver-lease", periodMs: refreshMs, work: () => this.refresh() }),
+      repeat(ctx, signal, { name: "kubernetes-service", periodMs: ENSURE_MS, work: () => this.ensureService() }),
     ];
   }
 
@@ -80,7 +80,7 @@ export class KubernetesService {
       await this.writeEndpoints();
     };
     const left = leave().catch((error: Error) => log.warn("could not leave the kubernetes endpoints", { error: error.message }));
-    await raceTimeout(clock, LEAVE_MS_MAX, left);
+    await raceTimeout(clock, MAX_LEAVE_MS, left);
   }
 
   private get key(): string {
@@ -94,7 +94,7 @@ export class KubernetesService {
 
   private async register(): Promise<void> {
     const { store } = this.ctx;
-    const lease = await store.grantLease(this.advertised.leaseTtl_seconds);
+    const lease = await store.grantLease(this.advertised.leaseTtlSeconds);
     const value = Buffer.from(JSON.stringify({ kind: "Endpoints", apiVersion: "v1", metadata: { name: this.advertised.address } }));
     const current = await store.read(this.key);
     const result = await store.swap(this.key, current?.revision ?? 0, value, lease);

@@ -11,7 +11,7 @@ const NAME = "kube-apiserver-legacy-service-account-token-tracking";
 const DAY_MS = 24 * 3600_000;
 const DAY = /^\d{4}-\d{2}-\d{2}$/;
 
-const dayOf = (time_ms: number): string => rfc3339(time_ms).slice(0, 10);
+const dayOf = (timeMs: number): string => rfc3339(timeMs).slice(0, 10);
 
 type LegacyTokenDeps = Pick<ServerContext, "clock" | "log" | "definitions" | "store">;
 
@@ -42,8 +42,8 @@ export class LegacyTokenUse {
 
   /** Whether the Secret has the label of today. Another server, whose clock is ahead, may already have written tomorrow's. */
   private isRecent(day: string | undefined): boolean {
-    const now_ms = this.ctx.clock.now();
-    return day === dayOf(now_ms) || day === dayOf(now_ms + DAY_MS);
+    const nowMs = this.ctx.clock.now();
+    return day === dayOf(nowMs) || day === dayOf(nowMs + DAY_MS);
   }
 
   private async label(namespace: string, name: string, uid: string): Promise<void> {
@@ -52,10 +52,10 @@ export class LegacyTokenUse {
     await modifyStored(ctx, definition, namespace, name, (current) => {
       const { metadata } = current;
       if (metadata.uid !== uid || this.isRecent(metadata.labels?.[LAST_USED])) return undefined;
-      const now_ms = ctx.clock.now();
-      const labels = { ...metadata.labels, [LAST_USED]: dayOf(now_ms) };
+      const nowMs = ctx.clock.now();
+      const labels = { ...metadata.labels, [LAST_USED]: dayOf(nowMs) };
       const labeled = { ...current, metadata: { ...metadata, labels } };
-      trackManagedFields(definition, labeled, current, { manager: "kube-apiserver", now_ms });
+      trackManagedFields(definition, labeled, current, { manager: "kube-apiserver", nowMs });
       return labeled;
     });
   }

@@ -21,7 +21,7 @@ const ENSURE_MS = 60_000;
 
 /** Creates a system namespace again after it has been deleted, which is possible for kube-node-lease. */
 export function keepNamespaces(ctx: SyncedServerContext, signal: AbortSignal): void {
-  repeat(ctx, signal, { name: "system-namespaces", period_ms: ENSURE_MS, work: () => ensureNamespaces(ctx) });
+  repeat(ctx, signal, { name: "system-namespaces", periodMs: ENSURE_MS, work: () => ensureNamespaces(ctx) });
 }
 
 /** Creates the namespaces that every cluster has. Several servers may do this at the same time. */

@@ -43,12 +43,12 @@ export class PostStartHooks {
   readonly names: readonly PostStartHook[] = POST_START_HOOKS;
   private readonly finished = new Set<PostStartHook>();
   private readonly clock: Clock;
-  private readonly graceDeadline_ms: number;
+  private readonly graceDeadlineMs: number;
 
-  /** @param grace_ms how long unfinished hooks don't fail the liveness check */
-  constructor(clock: Clock, grace_ms: number) {
+  /** @param graceMs how long unfinished hooks don't fail the liveness check */
+  constructor(clock: Clock, graceMs: number) {
     this.clock = clock;
-    this.graceDeadline_ms = clock.monotonic() + grace_ms;
+    this.graceDeadlineMs = clock.monotonic() + graceMs;
   }
 
   finish(...hooks: PostStartHook[]): void {
@@ -61,6 +61,6 @@ export class PostStartHooks {
 
   /** Whether the hook has finished, or is still within the grace period. */
   isLive(hook: PostStartHook): boolean {
-    return this.isFinished(hook) || this.clock.monotonic() < this.graceDeadline_ms;
+    return this.isFinished(hook) || this.clock.monotonic() < this.graceDeadlineMs;
   }
 }

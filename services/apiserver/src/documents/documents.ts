@@ -110,7 +110,7 @@ export class Documents {
     const { etag, hash } = { etag: call.ifNoneMatch, hash: call.query.get("hash") };
     if (etag && etag === document.headers?.["ETag"]) return { ...document, code: 304, body: "" };
     if (!hash) return document;
-    const expires = new Date(call.now_ms + YEAR_MS).toUTCString();
+    const expires = new Date(call.nowMs + YEAR_MS).toUTCString();
     return { ...document, headers: { ...document.headers, "Cache-Control": "public, immutable", Expires: expires } };
   }
 

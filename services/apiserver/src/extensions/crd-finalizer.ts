@@ -14,7 +14,7 @@ const FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 /** Concurrency: CRDs finalized in parallel, and instances deleted in parallel per CRD. */
 const WORKERS = { definitions: 5, instances: 16 };
 const RECHECK_MS = 200;
-const RECHECK_MS_MAX = 5_000;
+const MAX_RECHECK_MS = 5_000;
 const SYSTEM = { name: "system:apiserver", groups: ["system:masters", "system:authenticated"] };
 
 /**
@@ -37,8 +37,8 @@ export function startCrdFinalizer(
       const instances = instancesOf(name);
       if (instances && !(await isEmptied(ctx, instances, signal))) {
         // Instances with finalizers may linger, so the requeue delay grows with the time since the deletion.
-        const elapsed_ms = ctx.clock.now() - Date.parse(deletionTimestamp);
-        return { requeueAfter_ms: Math.min(Math.max(elapsed_ms / 4, RECHECK_MS), RECHECK_MS_MAX) };
+        const elapsedMs = ctx.clock.now() - Date.parse(deletionTimestamp);
+        return { requeueAfterMs: Math.min(Math.max(elapsedMs / 4, RECHECK_MS), MAX_RECHECK_MS) };
       }
       await removeFinalizer(ctx, name).catch(ignoreNotFound);
       return undefined;

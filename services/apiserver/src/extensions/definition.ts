@@ -22,7 +22,7 @@ export async function writeStatus(
     const status = next(current as CustomResourceDefinition);
     if (!status) return undefined;
     const changed = { ...current, metadata: { ...current.metadata }, status };
-    trackManagedFields(crds, changed, current, { manager: "kube-apiserver", subresource: "status", now_ms: ctx.clock.now() });
+    trackManagedFields(crds, changed, current, { manager: "kube-apiserver", subresource: "status", nowMs: ctx.clock.now() });
     return changed;
   });
 }

@@ -25,9 +25,9 @@ import {
 import { typeOf } from "@flotilla/kube-cel";
 
 /** Limit on the cost of all rules that run for one object. */
-const OBJECT_COST_MAX = 10_000_000;
+const MAX_OBJECT_COST = 10_000_000;
 
-export const newBudget = (): Budget => ({ left: OBJECT_COST_MAX });
+export const newBudget = (): Budget => ({ left: MAX_OBJECT_COST });
 
 interface CompiledRule {
   rule: Rule;

@@ -6,7 +6,7 @@ import {
   isStructural,
   type JsonSchema,
   jsonEqual,
-  MESSAGES_MAX,
+  MAX_MESSAGES,
   type ResourceDefinition,
   type Rule,
   type Structural,
@@ -16,7 +16,7 @@ import {
 } from "@flotilla/api";
 import type { Budget } from "@flotilla/cel";
 import { occurrencesMax, typeOf } from "@flotilla/kube-cel";
-import { EXPRESSION_COST_MAX, excess, SchemaCost } from "./rule-costs.ts";
+import { excess, MAX_EXPRESSION_COST, SchemaCost } from "./rule-costs.ts";
 import { type Costed, checkDefault, compileCheck, compileMessage, compileProblem, newBudget, usesOldSelf } from "./rules.ts";
 
 /** Adds these checks to the definition of CustomResourceDefinition. Returns all other definitions unchanged. */
@@ -40,7 +40,7 @@ export function withRuleChecks(definition: ResourceDefinition): ResourceDefiniti
 }
 
 function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition | undefined, errors: FieldErrors): void {
-  const invalidFields = errors.list.slice(0, MESSAGES_MAX).map(({ field }) => field);
+  const invalidFields = errors.list.slice(0, MAX_MESSAGES).map(({ field }) => field);
   const before = old ? schemaPaths(old).map(({ schema }) => schema) : [];
   const found = new FieldErrors();
   const budget = newBudget();
@@ -63,7 +63,7 @@ function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition |
     check.cost.report(path, found);
   }
   // Errors beyond the limit of a response don't need sorting.
-  if (errors.list.length + found.list.length > MESSAGES_MAX) return errors.append(found.list);
+  if (errors.list.length + found.list.length > MAX_MESSAGES) return errors.append(found.list);
   for (const error of found.list) errors.list.splice(errors.list.findLastIndex((other) => rank(other) <= rank(error)) + 1, 0, error);
 }
 
@@ -163,7 +163,7 @@ class RuleChecks {
   }
 
   private charge(field: string, what: string, cost: number, unchanged: boolean): void {
-    if (cost > EXPRESSION_COST_MAX && !unchanged) this.errors.forbidden(field, excess(what, cost, EXPRESSION_COST_MAX));
+    if (cost > MAX_EXPRESSION_COST && !unchanged) this.errors.forbidden(field, excess(what, cost, MAX_EXPRESSION_COST));
     this.cost.add(field, cost);
   }
 }

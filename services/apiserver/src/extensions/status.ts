@@ -20,11 +20,11 @@ const APPROVAL_ANNOTATION = "api-approved.kubernetes.io";
 const PROTECTED_GROUP = /(^|\.)(k8s\.io|kubernetes\.io)$/;
 
 /** Returns the status to write, or undefined if it is up to date. @param others the other CRDs of the same group */
-export function nextStatus(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[], now_ms: number): Status | undefined {
+export function nextStatus(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[], nowMs: number): Status | undefined {
   const before = crd.status ?? ({} as Status);
   const { names, conflict } = acceptedNames(crd, others);
   let conditions = (before.conditions ?? []) as Condition[];
-  const set = (condition: Condition) => (conditions = withCondition(conditions, condition, now_ms));
+  const set = (condition: Condition) => (conditions = withCondition(conditions, condition, nowMs));
   set(conflict ?? { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" });
   if (!isConditionTrue(conditions, "Established")) {
     set(
@@ -44,8 +44,8 @@ export const areNamesAccepted = (crd: CustomResourceDefinition): boolean => isCo
 export const isTerminating = (crd: CustomResourceDefinition): boolean => crd.metadata.deletionTimestamp !== undefined;
 
 /** Adds or replaces a condition. Its lastTransitionTime changes only if its status does. */
-export const withCondition = (conditions: readonly Condition[], next: Condition, now_ms: number): Condition[] =>
-  replaceCondition(conditions, next, now_ms).map(ordered);
+export const withCondition = (conditions: readonly Condition[], next: Condition, nowMs: number): Condition[] =>
+  replaceCondition(conditions, next, nowMs).map(ordered);
 
 const ordered = ({ lastTransitionTime, message, observedGeneration, reason, status, type }: Condition): Condition => ({
   ...(lastTransitionTime === undefined ? {} : { lastTransitionTime }),

@@ -38,13 +38,13 @@ export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal):
       if (schema && next(schema)) await modifyStored(ctx, definition, "", name, (current) => next(current as FlowSchema));
     },
   });
-  controller.watch(cachedEvents(store, SCHEMAS), selfKey, { debounce_ms: DEBOUNCE_MS });
+  controller.watch(cachedEvents(store, SCHEMAS), selfKey, { debounceMs: DEBOUNCE_MS });
   const referring = (level: PriorityLevelConfiguration) =>
     cachedObjects(store, SCHEMAS).filter((schema) => levelOf(schema) === level.metadata.name);
   controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name), {
     on: ["add", "delete"],
-    debounce_ms: DEBOUNCE_MS,
+    debounceMs: DEBOUNCE_MS,
   });
   controller.start(signal);
-  repeat(ctx, signal, { name: "flow-control-objects", period_ms: ENSURE_MS, work: () => ensureFlowControl(ctx) });
+  repeat(ctx, signal, { name: "flow-control-objects", periodMs: ENSURE_MS, work: () => ensureFlowControl(ctx) });
 }

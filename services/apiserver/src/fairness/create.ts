@@ -14,7 +14,7 @@ export interface LimitsConfig {
   /** The value of --enable-priority-and-fairness. */
   fairness: boolean;
   maxInflight: { reading: number; mutating: number };
-  requestTimeout_ms: number;
+  requestTimeoutMs: number;
 }
 
 /** Limits the number of in-flight requests. */
@@ -32,7 +32,7 @@ export function createLimits(
   definitions: Definitions,
   store: EtcdStore,
   metrics: Registry,
-  { fairness, maxInflight, requestTimeout_ms }: LimitsConfig,
+  { fairness, maxInflight, requestTimeoutMs }: LimitsConfig,
 ): Limits {
   const seats = maxInflight.reading + maxInflight.mutating;
   if (!fairness || seats === 0) return new Inflight(maxInflight.reading, maxInflight.mutating);
@@ -41,7 +41,7 @@ export function createLimits(
     return def?.storage ? store.cache(storageName(def)).size : 0;
   };
   const deps = { clock, flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations"), countOf };
-  const created = new FlowController(deps, { seats, waitMax_ms: requestTimeout_ms * WAIT_FRACTION });
+  const created = new FlowController(deps, { seats, waitMaxMs: requestTimeoutMs * WAIT_FRACTION });
   registerFairnessMetrics(metrics, created);
   return { run: (call, handler) => created.run(call, handler), page: (call) => dumpPage(created, call) };
 }

@@ -8,7 +8,7 @@ type Levels = Pick<FlowController, "levels" | "exempt">;
 
 const ROOT = "/debug/api_priority_and_fairness/";
 /** A level may have millions of queues. Empty queues above this index are omitted. */
-const QUEUES_LISTED_MAX = 10_000;
+const MAX_QUEUES_LISTED = 10_000;
 const NONE = "<none>";
 
 /** Returns the page under /debug/api_priority_and_fairness, or undefined if the path isn't one of these pages. */
@@ -56,7 +56,7 @@ function queues({ levels, exempt }: Levels): Rows {
   const none = (name: string) => [name, ...Array<string>(names.length + 1).fill(NONE)];
   for (const name of exempt.keys()) rows.push(none(name));
   for (const level of levels.values()) {
-    const count = Math.min(level.limits.queuing?.queues ?? 0, QUEUES_LISTED_MAX);
+    const count = Math.min(level.limits.queuing?.queues ?? 0, MAX_QUEUES_LISTED);
     const indexes = new Set([...Array(count).keys(), ...[...level.queues.keys()].sort((a, b) => a - b)]);
     if (indexes.size === 0) rows.push(none(level.name));
     for (const index of indexes) {
@@ -88,11 +88,11 @@ function requests({ levels }: Levels, details: boolean): Rows {
   const rows: Rows = [[...header, ...(details ? more : [])]];
   for (const level of levels.values()) {
     for (const { index, waiting } of level.queues.values()) {
-      for (const [position, { call, schema, distinguisher, arrived_ms, seats }] of waiting.entries()) {
+      for (const [position, { call, schema, distinguisher, arrivedMs, seats }] of waiting.entries()) {
         const { verb, path, namespace, name, group, version, resource, subresource } = call.info;
         const apiVersion = group === "" ? version : `${group}/${version}`;
         rows.push([
-          ...[level.name, schema, index, position, distinguisher, rfc3339Micro(arrived_ms), seats],
+          ...[level.name, schema, index, position, distinguisher, rfc3339Micro(arrivedMs), seats],
           ...(details ? [call.user.name, verb, path, namespace, name, apiVersion, resource, subresource] : []),
         ]);
       }

@@ -17,7 +17,7 @@ function setup(seats = SEATS) {
   const clock = new FakeClock();
   const store = new MemoryStore();
   const caches = { flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations") };
-  return { clock, store, fairness: new FlowController({ clock, ...caches, countOf: () => 1000 }, { seats, waitMax_ms: 1000 }) };
+  return { clock, store, fairness: new FlowController({ clock, ...caches, countOf: () => 1000 }, { seats, waitMaxMs: 1000 }) };
 }
 
 const levelOf = (name: string, limited: object) => ({ metadata: { name }, spec: { type: "Limited", limited } });
@@ -222,10 +222,10 @@ test("if one user floods a level, the requests of another user still wait only b
   store.seed("flowschemas", schemaOf("all", "mine"));
   const waits: number[] = [];
   const serve = (user: string, note?: (ms: number) => void) => {
-    const sent_ms = clock.monotonic();
+    const sentMs = clock.monotonic();
     return fairness
       .run(callOf(user), async () => {
-        note?.(clock.monotonic() - sent_ms);
+        note?.(clock.monotonic() - sentMs);
         await sleep(clock, 10);
         return REPLY;
       })
@@ -287,13 +287,13 @@ test("the debug endpoints list levels, queues and waiting requests", async () =>
 test("a request's statistics have its time in the queue, and whether it was rejected", async () => {
   const { clock, fairness } = setup(10);
   const blocking = new BlockingRequests(fairness);
-  const calls = Array.from({ length: 20 }, () => ({ ...callOf("a"), stats: { waited_ms: 0, isThrottled: false } }));
+  const calls = Array.from({ length: 20 }, () => ({ ...callOf("a"), stats: { waitedMs: 0, isThrottled: false } }));
   for (const call of calls) blocking.send("a", call);
   await nextTick();
   clock.advance(300);
   await blocking.finish(1);
   clock.advance(700);
   await nextTick();
-  const outcomes = new Set(calls.map(({ stats }) => `${stats.waited_ms} ${stats.isThrottled}`));
+  const outcomes = new Set(calls.map(({ stats }) => `${stats.waitedMs} ${stats.isThrottled}`));
   assert.deepEqual([...outcomes].sort(), ["0 false", "1000 true", "300 false"]);
 });

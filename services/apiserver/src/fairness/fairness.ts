@@ -24,7 +24,7 @@ export interface FairnessConfig {
   /** Seats of the whole server: the sum of --max-requests-inflight and --max-mutating-requests-inflight. */
   seats: number;
   /** A request that waits longer is rejected. */
-  waitMax_ms: number;
+  waitMaxMs: number;
 }
 
 const CATCH_ALL = "catch-all";
@@ -80,11 +80,11 @@ export class FlowController {
     const flow = { schema: schema.metadata.name, distinguisher: distinguisherOf(schema, call.user, call.info) };
     const queue = level.queueOf(`${flow.schema}\n${flow.distinguisher}`);
     const done = await this.admit(call, level, queue, seats, flow);
-    const started_ms = this.deps.clock.monotonic();
+    const startedMs = this.deps.clock.monotonic();
     try {
       return await handler();
     } finally {
-      done((this.deps.clock.monotonic() - started_ms) / 1000);
+      done((this.deps.clock.monotonic() - startedMs) / 1000);
       if (level.quiescing && level.idle) this.levels.delete(level.name);
       this.dispatch();
     }
@@ -105,12 +105,12 @@ export class FlowController {
 
   private enqueue(call: Call, level: PriorityLevel, queue: Queue, seats: number, flow: Flow): Promise<Done> {
     const { signal, stats } = call;
-    const queued_ms = this.deps.clock.monotonic();
+    const queuedMs = this.deps.clock.monotonic();
     return new Promise((resolve, reject) => {
       const stopWaiting = () => {
         timer.cancel();
         signal.removeEventListener("abort", onAbort);
-        if (stats) stats.waited_ms += this.deps.clock.monotonic() - queued_ms;
+        if (stats) stats.waitedMs += this.deps.clock.monotonic() - queuedMs;
       };
       const rejectWaiting = (reason: Rejection) => {
         if (!level.leave(waiting)) return;
@@ -118,12 +118,12 @@ export class FlowController {
         reject(tooManyRequests(call, level, reason));
       };
       const onAbort = () => rejectWaiting("cancelled");
-      const timer = this.deps.clock.setTimeout(() => rejectWaiting("time-out"), this.config.waitMax_ms);
+      const timer = this.deps.clock.setTimeout(() => rejectWaiting("time-out"), this.config.waitMaxMs);
       const start = (done: Done) => {
         stopWaiting();
         resolve(done);
       };
-      const waiting: Waiting = { seats, queue, start, call, ...flow, arrived_ms: this.deps.clock.now() };
+      const waiting: Waiting = { seats, queue, start, call, ...flow, arrivedMs: this.deps.clock.now() };
       level.wait(waiting);
       if (signal.aborted) onAbort();
       else signal.addEventListener("abort", onAbort, { once: true });

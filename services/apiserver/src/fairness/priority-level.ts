@@ -22,7 +22,7 @@ export interface Waiting {
   call: Pick<Call, "info" | "user">;
   schema: string;
   distinguisher: string;
-  arrived_ms: number;
+  arrivedMs: number;
   /** Starts the request. Its seats are already counted. */
   start(done: Done): void;
 }

@@ -59,7 +59,7 @@ type ParsedFlags = Flags<typeof AUDIT_FLAGS>;
 const DAY_MS = 24 * 3_600_000;
 const MEGABYTE = 1024 * 1024;
 /** Maximum number of in-flight webhook requests. This bounds the events in memory if the receiver doesn't respond. */
-const POSTS_MAX = 15;
+const MAX_POSTS = 15;
 
 /** @throws FlagError if a flag has an invalid value; Error that names a file if it can't be read */
 export async function auditConfig(flags: ParsedFlags, clock: Clock): Promise<AuditConfig> {
@@ -75,9 +75,9 @@ export async function auditConfig(flags: ParsedFlags, clock: Clock): Promise<Aud
       webhook === undefined
         ? undefined
         : {
-            ...delivery(flags, "webhook", POSTS_MAX),
+            ...delivery(flags, "webhook", MAX_POSTS),
             target: targetOf(webhook, clock),
-            backoff_ms: flags["audit-webhook-initial-backoff"],
+            backoffMs: flags["audit-webhook-initial-backoff"],
           },
   };
 }
@@ -90,9 +90,9 @@ function logFile(flags: ParsedFlags, path: string) {
   }) as [number, number, number];
   return {
     path,
-    maxAge_ms: days * DAY_MS,
+    maxAgeMs: days * DAY_MS,
     maxBackups: backups,
-    maxSize_bytes: megabytes * MEGABYTE,
+    maxSizeBytes: megabytes * MEGABYTE,
     compress: flags["audit-log-compress"],
   };
 }
@@ -111,7 +111,7 @@ function delivery(flags: ParsedFlags, plugin: "log" | "webhook", concurrencyMax:
     batch: {
       bufferMax: positive(flags[`audit-${plugin}-batch-buffer-size`], "buffer size"),
       batchMax: positive(flags[`audit-${plugin}-batch-max-size`], "max batch size"),
-      wait_ms: flags[`audit-${plugin}-batch-max-wait`],
+      waitMs: flags[`audit-${plugin}-batch-max-wait`],
       throttle: throttled
         ? {
             perSecond: positive(flags[`audit-${plugin}-batch-throttle-qps`], "throttle QPS"),
@@ -125,15 +125,15 @@ function delivery(flags: ParsedFlags, plugin: "log" | "webhook", concurrencyMax:
 }
 
 function truncation(flags: ParsedFlags, plugin: "log" | "webhook") {
-  const eventMax_bytes = flags[`audit-${plugin}-truncate-max-event-size`];
-  const batchMax_bytes = flags[`audit-${plugin}-truncate-max-batch-size`];
-  if (eventMax_bytes <= 0)
-    throw new FlagError(`invalid audit truncate ${plugin} max event size ${eventMax_bytes}, must be a positive number`);
-  if (batchMax_bytes < eventMax_bytes)
+  const eventMaxBytes = flags[`audit-${plugin}-truncate-max-event-size`];
+  const batchMaxBytes = flags[`audit-${plugin}-truncate-max-batch-size`];
+  if (eventMaxBytes <= 0)
+    throw new FlagError(`invalid audit truncate ${plugin} max event size ${eventMaxBytes}, must be a positive number`);
+  if (batchMaxBytes < eventMaxBytes)
     throw new FlagError(
-      `invalid audit truncate ${plugin} max batch size ${batchMax_bytes}, must be greater than max event size (${eventMax_bytes})`,
+      `invalid audit truncate ${plugin} max batch size ${batchMaxBytes}, must be greater than max event size (${eventMaxBytes})`,
     );
-  return { eventMax_bytes, batchMax_bytes };
+  return { eventMaxBytes, batchMaxBytes };
 }
 
 function targetOf(path: string, clock: Clock): WebhookTarget {

@@ -40,7 +40,7 @@ export function callOf(
     contentType,
     accept: undefined,
     ifNoneMatch: undefined,
-    now_ms: clock.now(),
+    nowMs: clock.now(),
     userAgent: headers["x-user-agent"] ?? headers["user-agent"] ?? "",
     traceparent: headers["traceparent"],
     body: () => Promise.resolve(body ?? NOTHING),
@@ -50,7 +50,7 @@ export function callOf(
     responseHeaders: {},
     auditId: uuid(random),
     annotations: {},
-    stats: { waited_ms: 0, isThrottled: false },
+    stats: { waitedMs: 0, isThrottled: false },
     get uri() {
       return restPath(info);
     },

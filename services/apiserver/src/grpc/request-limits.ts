@@ -1,11 +1,11 @@
 import { Reader, WireError } from "@flotilla/base/protobuf/reader.ts";
 import type { Service } from "@flotilla/rpc";
-import { BODY_BYTES_MAX } from "../http/body.ts";
+import { MAX_BODY_BYTES } from "../http/body.ts";
 
 /** The longest request: a body of the size that REST accepts, with its name and options. */
-export const REQUEST_BYTES_MAX = BODY_BYTES_MAX + 64 * 1024;
+export const MAX_REQUEST_BYTES = MAX_BODY_BYTES + 64 * 1024;
 /** No request type has more than seven fields, and the only repeated one, `dry_run`, has a single valid value. */
-const FIELDS_MAX = 64;
+const MAX_FIELDS = 64;
 
 /** Returns the service with decoders that reject a request of very many fields, each of which takes two bytes to send and more to keep. */
 export function withBoundedRequests<S extends Service>(service: S): S {
@@ -20,16 +20,16 @@ export function withBoundedRequests<S extends Service>(service: S): S {
 }
 
 const REF_TAG = 0x0a;
-const TAG_MAX = 2 ** 32 - 1;
+const MAX_TAG = 2 ** 32 - 1;
 
 /** Counts the fields of a request and of its `ref`, which is field 1 and the only embedded message. @throws WireError */
 function checkFieldCount(bytes: Buffer): void {
-  let left = FIELDS_MAX;
+  let left = MAX_FIELDS;
   const count = (reader: Reader, isRequest: boolean) => {
     for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
-      if (--left < 0) throw new WireError(`proto: the request has more than ${FIELDS_MAX} fields`);
+      if (--left < 0) throw new WireError(`proto: the request has more than ${MAX_FIELDS} fields`);
       // The generated decoder drops the upper bits of a tag, so it would read other fields than those that are counted here.
-      if (tag > TAG_MAX) throw new WireError("proto: illegal tag");
+      if (tag > MAX_TAG) throw new WireError("proto: illegal tag");
       if (isRequest && tag === REF_TAG) count(reader.message(), false);
       else reader.skip(tag);
     }

@@ -13,7 +13,7 @@ import { Certificates } from "../tls/certificates.ts";
 import { withBoundedRequests } from "./request-limits.ts";
 import { startGrpc } from "./server.ts";
 
-const env = { now_ms: Date.now(), random: systemRandom };
+const env = { nowMs: Date.now(), random: systemRandom };
 const { ca } = createClusterCas(env);
 const unknownCa = createCa("stranger", env);
 const subject = { commonName: "jane", organizations: ["dev"] };
@@ -56,8 +56,8 @@ test("a caller is identified by its certificate or token, and a certificate of a
   const pair = issue(ca, { subject, usages: ["client"] }, env);
   const jane = await credentialsOf(pair);
   const fingerprint = createHash("sha256").update(new X509Certificate(pair.cert).raw).digest("hex");
-  const notAfter_ms = new X509Certificate(pair.cert).validToDate.getTime();
-  assert.deepEqual(jane.credentials, { certificate: { commonName: "jane", organizations: ["dev"], fingerprint, notAfter_ms } });
+  const notAfterMs = new X509Certificate(pair.cert).validToDate.getTime();
+  assert.deepEqual(jane.credentials, { certificate: { commonName: "jane", organizations: ["dev"], fingerprint, notAfterMs } });
   assert.deepEqual([jane.userAgent, jane.uri, jane.sourceIps], ["test", "/api/v1/namespaces/ns/pods/a", ["127.0.0.1"]]);
   assert.deepEqual((await credentialsOf(undefined, "Bearer abc")).credentials, { bearerToken: "abc" });
   assert.deepEqual((await credentialsOf(issue(unknownCa, { subject, usages: ["client"] }, env))).credentials, { badCertificate: true });

@@ -18,7 +18,7 @@ import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
 import { rejectionLog } from "../tls/rejection-log.ts";
 import { callOf } from "./call.ts";
 import { createHandlers } from "./handlers.ts";
-import { REQUEST_BYTES_MAX, withBoundedRequests } from "./request-limits.ts";
+import { MAX_REQUEST_BYTES, withBoundedRequests } from "./request-limits.ts";
 
 /** A client that disappears without closing its connection is detected within three of these periods. */
 const KEEPALIVE_MS = 10_000;
@@ -43,14 +43,14 @@ export function startGrpc(
   certificates: Certificates,
   core: { handle: (call: Call) => Promise<Reply>; authenticate: (call: Call) => Promise<User> },
 ): Promise<RunningServer> {
-  const keepalive = { clock: deps.clock, period_ms: KEEPALIVE_MS };
+  const keepalive = { clock: deps.clock, periodMs: KEEPALIVE_MS };
   return startServer({
     address,
     tls: tlsOf(certificates, deps),
     services: [grpcApi(deps, core.handle)],
     keepalive,
     transport: hotPathTransport(),
-    request_bytes_max: REQUEST_BYTES_MAX,
+    maxRequestBytes: MAX_REQUEST_BYTES,
     // The message hasn't been read yet, so the call names no resource.
     async authenticate(caller) {
       try {

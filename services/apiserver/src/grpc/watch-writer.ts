@@ -5,9 +5,9 @@ import { apiVersionOf } from "../http/render.ts";
 import type { WatchSink, WatchSource } from "../request/reply.ts";
 
 /** If more bytes than this wait to be sent, the client is disconnected, as over REST. */
-const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
+const MAX_UNSENT_BYTES = 16 * 1024 * 1024;
 /** Maximum number of events in one message. Sharing a message is efficient, but messages must not become too large. */
-const EVENTS_MAX = 500;
+const MAX_EVENTS = 500;
 
 /** Streams a watch until `signal` aborts, which means that the call has finished. Events from the same change are sent in one message. */
 export function writeWatch(
@@ -27,7 +27,7 @@ export function writeWatch(
   };
   const push = (type: string, object: Buffer) => {
     events.push({ type, object });
-    if (events.length >= EVENTS_MAX) flush();
+    if (events.length >= MAX_EVENTS) flush();
   };
   const sink: WatchSink = {
     event: (type, entry) => push(type, entry.json),
@@ -46,7 +46,7 @@ export function writeWatch(
       replies.end();
     },
     get overflowing() {
-      return replies.call.waiting_bytes > UNSENT_BYTES_MAX;
+      return replies.call.waitingBytes > MAX_UNSENT_BYTES;
     },
   };
   const stop = source.start(sink);

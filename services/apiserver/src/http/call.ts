@@ -8,7 +8,7 @@ import { certificateOf, credentialsOf } from "./credentials.ts";
 
 /** The reason for abort(). Without one, abort() would create an exception for every finished request. */
 const DISCONNECTED = "client disconnected";
-const AUDIT_ID_LENGTH_MAX = 64;
+const MAX_AUDIT_ID_LENGTH = 64;
 
 interface CallDeps {
   clock: Clock;
@@ -30,7 +30,7 @@ class HttpCall implements Call {
   readonly contentType: string | undefined;
   readonly accept: string | undefined;
   readonly ifNoneMatch: string | undefined;
-  readonly now_ms: number;
+  readonly nowMs: number;
   readonly userAgent: string;
   readonly body: () => Promise<Uint8Array>;
   user: User = { name: "", groups: [] };
@@ -39,7 +39,7 @@ class HttpCall implements Call {
   readonly auditId: string;
   readonly annotations: Record<string, string> = {};
   readonly uri: string;
-  readonly stats = { waited_ms: 0, isThrottled: false };
+  readonly stats = { waitedMs: 0, isThrottled: false };
   private readonly request: IncomingMessage;
   private readonly disconnection: Disconnection;
   private readonly connections: CallDeps["connections"];
@@ -54,7 +54,7 @@ class HttpCall implements Call {
     this.contentType = headers["content-type"];
     this.accept = headers.accept;
     this.ifNoneMatch = headers["if-none-match"];
-    this.now_ms = clock.now();
+    this.nowMs = clock.now();
     this.userAgent = String(headers["user-agent"] ?? "");
     let body: Promise<Uint8Array> | undefined;
     this.body = () => (body ??= readBody(request));
@@ -104,5 +104,5 @@ export class Disconnection {
 
 /** Returns the request's audit ID. A proxy in front of this server may have set one already. */
 function auditIdOf(header: string | string[] | undefined, random: Random): string {
-  return typeof header === "string" && header !== "" && header.length <= AUDIT_ID_LENGTH_MAX ? header : uuid(random);
+  return typeof header === "string" && header !== "" && header.length <= MAX_AUDIT_ID_LENGTH ? header : uuid(random);
 }

@@ -45,8 +45,8 @@ function readCertificate(socket: TLSSocket): CertificateCredentials {
   if (!peer || Object.keys(peer).length === 0) return {};
   if (!socket.authorized) return { badCertificate: true };
   const credentials = subjectOf(peer.subject as Subject, peer.fingerprint256);
-  const notAfter_ms = Date.parse(peer.valid_to);
-  if (credentials.certificate && !Number.isNaN(notAfter_ms)) credentials.certificate.notAfter_ms = notAfter_ms;
+  const notAfterMs = Date.parse(peer.valid_to);
+  if (credentials.certificate && !Number.isNaN(notAfterMs)) credentials.certificate.notAfterMs = notAfterMs;
   return credentials;
 }
 

@@ -54,7 +54,7 @@ test("an object with an extreme value in any field can be listed in every format
           ["protobuf", "object"],
         ] as const) {
           if (media === "protobuf" && !hasProtobuf(list)) continue;
-          await render(list, { format: { media, as, version: "v1" }, includeObject: "Object", now_ms: 0 }).catch((error) =>
+          await render(list, { format: { media, as, version: "v1" }, includeObject: "Object", nowMs: 0 }).catch((error) =>
             failures.push(`${definition.kind} ${path.join(".")}=${JSON.stringify(value)} as ${media} ${as}: ${error}`),
           );
         }

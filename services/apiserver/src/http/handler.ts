@@ -17,7 +17,7 @@ import { acceptWebSocket, isWebSocketUpgrade } from "./websocket-response.ts";
 
 export interface HttpHandlerConfig {
   /** Timeout for all requests except watches and streams. */
-  requestTimeout_ms: number;
+  requestTimeoutMs: number;
   /** Probability from 0 to 1 that a request makes its HTTP/2 client open a new connection, which may lead to another server. */
   goawayChance: number;
 }
@@ -76,15 +76,13 @@ export class HttpHandler {
     if (!call) return badRequest(request, response);
     this.maybeGoAway(request, response);
     const done = metrics.begin(call.info, call);
-    const requested_ms = parseDuration(call.query.get("timeout") ?? "");
-    const limit_ms =
-      requested_ms !== undefined && requested_ms > 0
-        ? Math.min(requested_ms, this.config.requestTimeout_ms)
-        : this.config.requestTimeout_ms;
-    const timer = isLongRunning(call) ? undefined : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limit_ms);
+    const requestedMs = parseDuration(call.query.get("timeout") ?? "");
+    const limitMs =
+      requestedMs !== undefined && requestedMs > 0 ? Math.min(requestedMs, this.config.requestTimeoutMs) : this.config.requestTimeoutMs;
+    const timer = isLongRunning(call) ? undefined : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limitMs);
     if (timer) this.running++;
     try {
-      if (timer && requested_ms === undefined) rejectInvalidTimeout(call);
+      if (timer && requestedMs === undefined) rejectInvalidTimeout(call);
       const reply = await this.handler(call);
       await this.reply(request, response, call, reply);
       done(response.statusCode);
@@ -118,7 +116,7 @@ export class HttpHandler {
         return this.watch(response, call, reply, negotiate(request.headers.accept, hasProtobuf(reply)));
       default: {
         const format = negotiate(request.headers.accept, hasProtobuf(reply));
-        const options = { format, includeObject: call.query.get("includeObject"), now_ms: call.now_ms };
+        const options = { format, includeObject: call.query.get("includeObject"), nowMs: call.nowMs };
         const { contentType, body } = await render(reply, options);
         return send(request, response, reply.type === "object" ? reply.code : 200, contentType, body, headersOf(call));
       }
@@ -170,7 +168,7 @@ export class HttpHandler {
    */
   private discardBody(request: IncomingMessage, response: ServerResponse): void {
     if (request.complete) return;
-    const isShort = Number(request.headers["content-length"]) <= DISCARD_BYTES_MAX;
+    const isShort = Number(request.headers["content-length"]) <= MAX_DISCARD_BYTES;
     if (request.httpVersionMajor === 1 && !isShort) response.setHeader("Connection", "close");
     // Closing at once would reset the connection before the client has read the response.
     response.once("finish", () => this.deps.clock.setTimeout(() => request.complete || request.destroy(), LINGER_MS));
@@ -190,7 +188,7 @@ export class HttpHandler {
 }
 
 /** Maximum number of body bytes drained after an early response, as in Go's HTTP server. */
-const DISCARD_BYTES_MAX = 256 * 1024;
+const MAX_DISCARD_BYTES = 256 * 1024;
 /** How long a connection stays open after an early response while the body is still arriving, as in Go's HTTP server. */
 const LINGER_MS = 500;
 

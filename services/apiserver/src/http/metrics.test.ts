@@ -20,10 +20,10 @@ test("unknown subresources don't increase label cardinality", async () => {
 test("requests are counted with upstream's metric names and labels", async () => {
   const clock = new FakeClock();
   const metrics = new RequestMetrics(clock, ({ resource }) => resource === "pods");
-  const send = (method: string, path: string, code: number, took_ms = 10) => {
+  const send = (method: string, path: string, code: number, tookMs = 10) => {
     const [pathname, query] = path.split("?") as [string, string?];
     const done = metrics.begin(parseRequestInfo(method, pathname, new URLSearchParams(query)));
-    clock.advance(took_ms);
+    clock.advance(tookMs);
     done(code);
   };
   send("GET", "/api/v1/namespaces/a/pods/x", 200);
@@ -74,16 +74,16 @@ test("requests that arrive before their CRD is loaded are counted for their reso
 test("the SLI excludes waits, dry runs and throttled requests, and certificates are observed with each request", async () => {
   const clock = new FakeClock();
   const metrics = new RequestMetrics(clock, () => true);
-  const certificate = { commonName: "jane", organizations: [], fingerprint: "", notAfter_ms: 5_000_000 };
+  const certificate = { commonName: "jane", organizations: [], fingerprint: "", notAfterMs: 5_000_000 };
   const send = (search: string, code: number, stats: RequestStats) => {
     const query = new URLSearchParams(search);
-    const done = metrics.begin(parseRequestInfo("POST", "/api/v1/nodes", query), { query, stats, now_ms: 0, credentials: { certificate } });
+    const done = metrics.begin(parseRequestInfo("POST", "/api/v1/nodes", query), { query, stats, nowMs: 0, credentials: { certificate } });
     clock.advance(3000);
     done(code);
   };
-  send("", 201, { waited_ms: 2500, isThrottled: false });
-  send("dryRun=All", 201, { waited_ms: 0, isThrottled: false });
-  send("", 429, { waited_ms: 3000, isThrottled: true });
+  send("", 201, { waitedMs: 2500, isThrottled: false });
+  send("dryRun=All", 201, { waitedMs: 0, isThrottled: false });
+  send("", 429, { waitedMs: 3000, isThrottled: true });
   const lines = (await metrics.registry.metrics()).split("\n");
   const labels = 'verb="POST",group="",version="v1",resource="nodes",subresource="",scope="cluster",component="apiserver"';
   for (const line of [

@@ -20,7 +20,7 @@ const HOUR_SECONDS = 3600;
 /** Upstream's buckets for the remaining lifetime of client certificates, up to 360 days. */
 const EXPIRATION_SECONDS = [0, 0.5, 1, 2, 6, 12, 24, 48, 96, 168, 720, 2160, 4320, 8640].map((hours) => hours * HOUR_SECONDS);
 
-type MeasuredCall = Pick<Call, "credentials" | "now_ms" | "query" | "stats">;
+type MeasuredCall = Pick<Call, "credentials" | "nowMs" | "query" | "stats">;
 
 /** Returns a function that reports whether a request names a resource and a subresource that exist. */
 export const servedBy =
@@ -83,10 +83,10 @@ export class RequestMetrics {
 
   /** Records the start of a request. Call the returned function with the status code when the request completes. */
   begin(info: RequestInfo, call?: MeasuredCall): (code: number) => void {
-    const notAfter_ms = call?.credentials.certificate?.notAfter_ms;
-    if (call && notAfter_ms !== undefined) this.certificateLifetimes.observe((notAfter_ms - call.now_ms) / 1000);
+    const notAfterMs = call?.credentials.certificate?.notAfterMs;
+    if (call && notAfterMs !== undefined) this.certificateLifetimes.observe((notAfterMs - call.nowMs) / 1000);
     if (info.verb === "watch") return this.beginWatch(info, call);
-    const started_ms = this.clock.monotonic();
+    const startedMs = this.clock.monotonic();
     const kind = isMutating(info) ? "mutating" : "readOnly";
     const dryRun = kind === "mutating" && call?.query.has("dryRun") === true;
     this.inflight[kind]++;
@@ -94,11 +94,11 @@ export class RequestMetrics {
       this.inflight[kind]--;
       const series = this.seriesOf(info, dryRun);
       series.count(code);
-      const took_ms = this.clock.monotonic() - started_ms;
-      series.duration.observe(took_ms / 1000);
+      const tookMs = this.clock.monotonic() - startedMs;
+      series.duration.observe(tookMs / 1000);
       // As upstream, the SLI only covers requests that the server has tried to carry out.
       if (call?.stats?.isThrottled) this.terminated(info, code);
-      else if (!dryRun) series.sliDuration.observe((took_ms - (call?.stats?.waited_ms ?? 0)) / 1000);
+      else if (!dryRun) series.sliDuration.observe((tookMs - (call?.stats?.waitedMs ?? 0)) / 1000);
     };
   }
 

@@ -14,7 +14,7 @@ const a = entry({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a" }, 
 const b = entry({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b" } });
 
 async function listed(definition: ResourceDefinition, entries: Entry[], format: Partial<Format> = {}): Promise<string> {
-  const options = { format: { ...JSON_FORMAT, ...format }, includeObject: null, now_ms: 0 };
+  const options = { format: { ...JSON_FORMAT, ...format }, includeObject: null, nowMs: 0 };
   const { body } = await render({ type: "list", definition, entries, metadata: { resourceVersion: "7" } }, options);
   return body.toString().trimEnd();
 }

@@ -24,7 +24,7 @@ export interface Rendered {
 export interface RenderOptions {
   format: Format;
   includeObject: string | null;
-  now_ms: number;
+  nowMs: number;
 }
 
 const COMMA = 0x2c;
@@ -111,7 +111,7 @@ export function tableOf(
     throw apiError("BadRequest", `Unable to convert to Table as requested: ${problem}`);
   }
   return toTable(def, objects, {
-    now_ms: options.now_ms,
+    nowMs: options.nowMs,
     version: options.format.version,
     includeObject: include,
     noHeaders,

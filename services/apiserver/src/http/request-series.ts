@@ -17,7 +17,7 @@ class Latencies {
   private readonly bounds: readonly number[];
   private readonly counts: number[];
   private observed = 0;
-  private sum_seconds = 0;
+  private sumSeconds = 0;
 
   constructor(bounds: readonly number[]) {
     this.bounds = bounds;
@@ -26,7 +26,7 @@ class Latencies {
 
   observe(seconds: number): void {
     this.observed++;
-    this.sum_seconds += seconds;
+    this.sumSeconds += seconds;
     const bucket = this.bounds.findIndex((bound) => seconds <= bound);
     if (bucket >= 0) this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
   }
@@ -38,7 +38,7 @@ class Latencies {
     return [
       ...zip(this.bounds, this.counts).map(([bound, count]) => bucket(bound, (below += count))),
       bucket("+Inf", this.observed),
-      { labels, value: this.sum_seconds, metricName: `${name}_sum` },
+      { labels, value: this.sumSeconds, metricName: `${name}_sum` },
       { labels, value: this.observed, metricName: `${name}_count` },
     ];
   }

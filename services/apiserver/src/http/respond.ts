@@ -7,7 +7,7 @@ import { isTooLarge } from "../storage/etcd/client.ts";
 
 const gzipAsync = promisify(gzip);
 /** Smaller bodies aren't compressed, since that would take longer than sending them. The limit is upstream's. */
-const GZIP_BYTES_MIN = 128 * 1024;
+const MIN_GZIP_BYTES = 128 * 1024;
 
 /** User agents that get pretty-printed JSON by default. */
 const INTERACTIVE_CLIENTS = /^(curl|Wget|Mozilla\/5\.0)/;
@@ -31,7 +31,7 @@ export async function send(
   const text = isIndented(request, contentType) ? indentJson(String(body)) : body;
   let bytes = typeof text === "string" ? Buffer.from(text) : text;
   const all: Record<string, string | number | string[]> = { "Content-Type": contentType, "Cache-Control": "no-cache, private", ...headers };
-  if (bytes.length >= GZIP_BYTES_MIN && /\bgzip\b/.test(String(request.headers["accept-encoding"] ?? ""))) {
+  if (bytes.length >= MIN_GZIP_BYTES && /\bgzip\b/.test(String(request.headers["accept-encoding"] ?? ""))) {
     bytes = await gzipAsync(bytes, { level: constants.Z_BEST_SPEED });
     all["Content-Encoding"] = "gzip";
     all["Vary"] = "Accept-Encoding";
@@ -66,7 +66,7 @@ export function statusHeaders(status: Status): Record<string, string> {
 /** Node writes header values as Latin-1, so each UTF-8 byte is passed as one character. */
 const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
 
-const WARNINGS_CHARS_MAX = 4096;
+const MAX_WARNINGS_CHARS = 4096;
 const SHORT_WARNING_CHARS = 256;
 
 /** Clients and proxies reject long headers. If the warnings exceed the total limit, each is truncated and the last ones are dropped. */
@@ -74,11 +74,11 @@ function truncateWarnings(warnings: readonly string[]): readonly string[] {
   // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it is too long.
   const charsOf = (text: string, max: number) => [...text.slice(0, 2 * max)].slice(0, max);
   let total = 0;
-  if (warnings.every((text) => (total += charsOf(text, WARNINGS_CHARS_MAX + 1).length) <= WARNINGS_CHARS_MAX)) return warnings;
+  if (warnings.every((text) => (total += charsOf(text, MAX_WARNINGS_CHARS + 1).length) <= MAX_WARNINGS_CHARS)) return warnings;
   const kept: string[] = [];
   let written = 0;
   for (const text of warnings) {
-    if (written >= WARNINGS_CHARS_MAX) break;
+    if (written >= MAX_WARNINGS_CHARS) break;
     const chars = charsOf(text, SHORT_WARNING_CHARS);
     written += chars.length;
     kept.push(chars.join(""));

@@ -32,9 +32,9 @@ export interface HttpServer {
 }
 
 /** Limit for the request line and headers together, as in Go's net/http. */
-const HEADER_BYTES_MAX = 1024 * 1024;
+const MAX_HEADER_BYTES = 1024 * 1024;
 /** How long to wait for running requests when the server stops. */
-const DRAIN_MS_MAX = 5_000;
+const MAX_DRAIN_MS = 5_000;
 const DRAIN_POLL_MS = 20;
 
 /** Serves the Kubernetes API by HTTP/1.1 and HTTP/2 over TLS. */
@@ -50,8 +50,8 @@ export async function startHttp(
     ...secureContextOptions(certificates.current, config.requestHeader),
     ...(certificates.current.ca || config.requestHeader.clientCa ? { requestCert: true, rejectUnauthorized: false } : {}),
     // The URL of an exec request contains the whole command line, so it may be long.
-    maxHeaderSize: HEADER_BYTES_MAX,
-    settings: { maxConcurrentStreams: 250, maxHeaderListSize: HEADER_BYTES_MAX },
+    maxHeaderSize: MAX_HEADER_BYTES,
+    settings: { maxConcurrentStreams: 250, maxHeaderListSize: MAX_HEADER_BYTES },
   } as SecureServerOptions);
   certificates.onRenewed((renewed) => server.setSecureContext(secureContextOptions(renewed, config.requestHeader)));
   const httpHandler = new HttpHandler({ ...deps, connections: new ConnectionLimiter(server, clock) }, config, handler);
@@ -85,7 +85,7 @@ export async function startHttp(
     async stop() {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       httpHandler.drain();
-      for (const deadline_ms = clock.monotonic() + DRAIN_MS_MAX; httpHandler.busy && clock.monotonic() < deadline_ms; )
+      for (const deadlineMs = clock.monotonic() + MAX_DRAIN_MS; httpHandler.busy && clock.monotonic() < deadlineMs; )
         await sleep(clock, DRAIN_POLL_MS);
       for (const socket of sockets) socket.destroy();
       await closed;

@@ -15,7 +15,7 @@ import { apiVersionOf, protobufOf, tableOf } from "./render.ts";
  * If more bytes than this wait to be sent, the client is disconnected.
  * It can continue from the last resourceVersion that it read.
  */
-const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
+const MAX_UNSENT_BYTES = 16 * 1024 * 1024;
 const OPEN: Record<string, Buffer> = Object.fromEntries(
   ["ADDED", "MODIFIED", "DELETED", "BOOKMARK", "ERROR"].map((type) => [type, Buffer.from(`{"type":"${type}","object":`)]),
 );
@@ -76,7 +76,7 @@ class ResponseSink implements WatchSink {
   }
 
   get overflowing(): boolean {
-    return this.response.writableLength > UNSENT_BYTES_MAX;
+    return this.response.writableLength > MAX_UNSENT_BYTES;
   }
 
   event(type: EventType, entry: StoredObject): void {
@@ -125,7 +125,7 @@ class ResponseSink implements WatchSink {
   private table(objects: KubeObject[], annotated = false): object {
     const { format, now } = this.options;
     const includeObject = annotated && this.options.includeObject === "None" ? "Metadata" : this.options.includeObject;
-    const table = tableOf(this.def, objects, { format, includeObject, now_ms: now() }, undefined, this.headersSent);
+    const table = tableOf(this.def, objects, { format, includeObject, nowMs: now() }, undefined, this.headersSent);
     this.headersSent = true;
     return table;
   }

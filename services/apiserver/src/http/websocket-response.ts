@@ -12,15 +12,15 @@ const BINARY = "binary.k8s.io";
 const BASE64 = "base64.binary.k8s.io";
 const NORMAL_CLOSURE = 1000;
 /** Limit for messages from clients. They have no reason to send any. */
-const MESSAGE_BYTES_MAX = 64 * 1024;
-const UNSENT_BYTES_MAX = 64 * 1024;
+const MAX_MESSAGE_BYTES = 64 * 1024;
+const MAX_UNSENT_BYTES = 64 * 1024;
 const NEWLINE = 0x0a;
 
 const server = new WebSocketServer({
   noServer: true,
   autoPong: false,
   perMessageDeflate: false,
-  maxPayload: MESSAGE_BYTES_MAX,
+  maxPayload: MAX_MESSAGE_BYTES,
   handleProtocols: (offered) => [BINARY, BASE64].find((protocol) => offered.has(protocol)) ?? false,
 });
 
@@ -80,7 +80,7 @@ class WebSocketResponse extends Writable implements StreamResponse {
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
     for (const message of this.framing(chunk)) this.socket.send(message, { binary: typeof message !== "string" });
-    if (this.socket.bufferedAmount <= UNSENT_BYTES_MAX) return done();
+    if (this.socket.bufferedAmount <= MAX_UNSENT_BYTES) return done();
     // The ping is flushed after all earlier messages, so its callback signals that the buffer has drained.
     this.socket.ping(undefined, false, () => done());
   }

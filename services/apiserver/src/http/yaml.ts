@@ -1,16 +1,16 @@
 /** Writes responses as YAML. */
 
 /** The `yaml` package chooses the most readable style for each string, but needs seconds for a megabyte. */
-const READABLE_WEIGHT_MAX = 200_000;
+const MAX_READABLE_WEIGHT = 200_000;
 /** What a value weighs besides its characters, for each level of its depth. */
 const LEVEL_WEIGHT = 8;
 /** Deeper values are written on one line, because their indentation would grow with their number times their depth. */
-const BLOCK_DEPTH_MAX = 32;
+const MAX_BLOCK_DEPTH = 32;
 /** YAML allows longer keys only after a question mark. */
-const SIMPLE_KEY_CHARS_MAX = 1_000;
+const MAX_SIMPLE_KEY_CHARS = 1_000;
 
 export async function yamlText(object: object): Promise<string> {
-  if (weightOf(object, 1) > READABLE_WEIGHT_MAX) return `${quotedYaml(object, "", 0)}\n`;
+  if (weightOf(object, 1) > MAX_READABLE_WEIGHT) return `${quotedYaml(object, "", 0)}\n`;
   const { stringify } = await import("yaml");
   // Go's YAML library sorts keys, and quotes strings that YAML 1.1 would read as another type, such as "yes".
   return stringify(object, { sortMapEntries: true, indentSeq: false, version: "1.1" });
@@ -20,7 +20,7 @@ function weightOf(value: unknown, depth: number): number {
   let weight = depth * LEVEL_WEIGHT + (typeof value === "string" ? value.length : 0);
   if (typeof value !== "object" || value === null) return weight;
   for (const key of Object.keys(value)) {
-    if (weight > READABLE_WEIGHT_MAX) break;
+    if (weight > MAX_READABLE_WEIGHT) break;
     weight += key.length + weightOf((value as Record<string, unknown>)[key], depth + 1);
   }
   return weight;
@@ -34,7 +34,7 @@ const flow = (value: unknown): string =>
 
 /** Writes block style with all strings in quotes. The first line has no indentation, and the others have `indent`. */
 function quotedYaml(value: unknown, indent: string, depth: number): string {
-  if (typeof value !== "object" || value === null || depth >= BLOCK_DEPTH_MAX) return flow(value);
+  if (typeof value !== "object" || value === null || depth >= MAX_BLOCK_DEPTH) return flow(value);
   const inner = `${indent}  `;
   const newline = `\n${indent}`;
   let text = "";
@@ -46,7 +46,7 @@ function quotedYaml(value: unknown, indent: string, depth: number): string {
     const member = (value as Record<string, unknown>)[key];
     if (member === undefined) continue;
     const quoted = flow(key);
-    const name = quoted.length > SIMPLE_KEY_CHARS_MAX ? `? ${quoted}${newline}` : quoted;
+    const name = quoted.length > MAX_SIMPLE_KEY_CHARS ? `? ${quoted}${newline}` : quoted;
     const gap = typeof member === "object" && member !== null ? `\n${inner}` : " ";
     text += `${text === "" ? "" : newline}${name}:${gap}${quotedYaml(member, inner, depth + 1)}`;
   }

@@ -9,10 +9,10 @@ export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
 
 /** Polls until the response matches, since admission picks up a new configuration asynchronously. */
 export async function eventually<T>(poll: () => Promise<T>, isExpected: (reply: T) => boolean): Promise<T> {
-  const deadline_ms = performance.now() + TIMEOUT_MS;
+  const deadlineMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     const reply = await poll();
-    if (isExpected(reply) || performance.now() > deadline_ms) return reply;
+    if (isExpected(reply) || performance.now() > deadlineMs) return reply;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }

@@ -128,7 +128,7 @@ test("discovery and OpenAPI include the extension server's groups", async () => 
 });
 
 test("watches and upgrades are forwarded", { timeout: TIMEOUT_MS }, async () => {
-  const tls = { ca: harness.cas.ca.cert, ...issueAdmin(harness.cas, { now_ms: Date.now(), random: systemRandom }) };
+  const tls = { ca: harness.cas.ca.cert, ...issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom }) };
   const options = { ...tls, host: "127.0.0.1", port: harness.port(0), agent: false as const };
   const event = await new Promise<string>((resolve, reject) => {
     const outgoing = request({ ...options, path: "/apis/widgets.example.com/v1/widgets?watch=true" }, (response) => {

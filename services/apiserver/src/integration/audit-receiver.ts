@@ -52,7 +52,7 @@ export class AuditReceiver {
 
   /** Uses certificates of the harness's CA, which is created only when the harness starts. */
   trust({ cas }: Harness): void {
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     const serving = issue(cas.ca, { subject: { commonName: "audit" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
     const client = issue(cas.ca, { subject: { commonName: "kube-apiserver-audit" }, usages: ["client"] }, env);
     this.server!.setSecureContext({ cert: serving.cert, key: serving.key, ca: cas.ca.cert });

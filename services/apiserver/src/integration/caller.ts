@@ -40,12 +40,12 @@ export class Caller {
   }
 
   static admin(harness: Harness): Caller {
-    return new Caller(harness, issueAdmin(harness.cas, { now_ms: Date.now(), random: systemRandom }));
+    return new Caller(harness, issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom }));
   }
 
   /** Returns a client with a certificate of the cluster's CA. */
   static named(harness: Harness, commonName: string, ...organizations: string[]): Caller {
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     return new Caller(harness, issue(harness.cas.ca, { subject: { commonName, organizations }, usages: ["client"] }, env));
   }
 

@@ -5,10 +5,10 @@ import { runSearch } from "./cost/run.ts";
 /** A fixed workload, measured in the same process, that calibrates for the host's current speed. */
 const REFERENCE = "CEL: errors in a loop";
 /** The most expensive input costs less than twice the reference. Milder superlinear costs show only in the longer search. */
-const TIMES_REFERENCE_MAX = 15;
+const MAX_TIMES_REFERENCE = 15;
 
 test("no known attack and no random input costs much more than its size", async () => {
-  const findings = await runSearch({ firstSeed: 1, count: 30, sizes_bytes: [8 * 1024, 80 * 1024] });
+  const findings = await runSearch({ firstSeed: 1, count: 30, sizesBytes: [8 * 1024, 80 * 1024] });
   assert.ok(findings.filter(({ code }) => code === 200).length > 10, "inputs get as far as being stored");
   const codeOf = (attack: string) => findings.find(({ name }) => name === attack)?.code;
   assert.equal(codeOf("CEL: many regular expressions"), 413);
@@ -16,7 +16,7 @@ test("no known attack and no random input costs much more than its size", async 
   const reference = findings.find(({ name }) => name === REFERENCE);
   assert.ok(reference);
   assert.deepEqual(
-    findings.filter(({ cpu_ms, bug }) => cpu_ms > TIMES_REFERENCE_MAX * reference.cpu_ms || bug !== undefined),
+    findings.filter(({ cpuMs, bug }) => cpuMs > MAX_TIMES_REFERENCE * reference.cpuMs || bug !== undefined),
     [],
   );
 });

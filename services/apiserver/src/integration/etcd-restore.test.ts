@@ -6,7 +6,7 @@ import { Harness } from "./harness.ts";
 import { Rest } from "./rest.ts";
 
 const PATH = "/api/v1/namespaces/default/configmaps";
-const WAIT_MS_MAX = 200_000;
+const MAX_WAIT_MS = 200_000;
 
 test("after etcd is restored, watches expire and the API server exits, but not after an ordinary restart", async (t) => {
   const harness = new Harness();
@@ -17,7 +17,7 @@ test("after etcd is restored, watches expire and the API server exits, but not a
   await rest.call("POST", PATH, { metadata: { name: "before" } });
 
   await harness.restartEtcd((dataDir) => cpSync(dataDir, `${dataDir}.backup`, { recursive: true }));
-  await until(async () => (await rest.call("GET", `${PATH}/before`)).body.kind === "ConfigMap", WAIT_MS_MAX);
+  await until(async () => (await rest.call("GET", `${PATH}/before`)).body.kind === "ConfigMap", MAX_WAIT_MS);
   await rest.call("DELETE", `${PATH}/before`);
   await rest.call("POST", PATH, { metadata: { name: "after" } });
 
@@ -36,7 +36,7 @@ test("after etcd is restored, watches expire and the API server exits, but not a
     events.map(({ type, object }) => `${type} ${object.code ?? object.metadata.name}`),
     ["ADDED after", "ERROR 410"],
   );
-  await until(async () => harness.exitCode(0) === 1, WAIT_MS_MAX);
+  await until(async () => harness.exitCode(0) === 1, MAX_WAIT_MS);
 
   harness.startReplica(0);
   await harness.ready(0);

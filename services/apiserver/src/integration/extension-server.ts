@@ -17,7 +17,7 @@ export class ExtensionServer {
   healthy = true;
 
   async start(cas: { serving: KeyPair; frontProxy: KeyPair }, name: string): Promise<void> {
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     const pair = issue(cas.serving, { subject: { commonName: name }, usages: ["server"], altNames: [name] }, env);
     this.server = createServer({
       cert: pair.cert,

@@ -11,13 +11,13 @@ import { programOf } from "@flotilla/testing/programs.ts";
 import { Caller } from "./caller.ts";
 
 /** How long an API server may take to start. A busy host may need more than a minute. */
-const READY_MS_MAX = 200_000;
+const MAX_READY_MS = 200_000;
 
 /** Only a kubectl that hangs should ever reach this limit. */
-const KUBECTL_MS_MAX = 300_000;
+const MAX_KUBECTL_MS = 300_000;
 
 /** Limit for kubectl's output. The longest is the OpenAPI v2 document of all kinds. */
-const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
 /** How much of a process's log is included in a startup error. */
 const LOG_TAIL_CHARS = 4000;
@@ -121,7 +121,7 @@ export class Harness {
 
   /** Starts a controller manager with its own certificate. As in a cluster, it uses gRPC, here to the first replica. */
   startControllerManager(): ChildProcess {
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     const user = issue(this.cas.ca, { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] }, env);
     const file = join(this.dir, "controller-manager.conf");
     const config = kubeconfig(this.cas.ca.cert, [this.port(0)], { manager: user });
@@ -163,7 +163,7 @@ export class Harness {
       const child = execFile(
         binary,
         [...cluster, ...args],
-        { env, timeout: KUBECTL_MS_MAX, maxBuffer: OUTPUT_BYTES_MAX },
+        { env, timeout: MAX_KUBECTL_MS, maxBuffer: MAX_OUTPUT_BYTES },
         (error, stdout, stderr) => {
           resolve({ code: error ? Number(error.code ?? 124) : 0, stdout, stderr });
         },
@@ -199,7 +199,7 @@ export class Harness {
     const state = await until(async () => {
       if (child.exitCode !== null) return `ended with exit code ${child.exitCode}`;
       return (await admin.request("/readyz", { replica })).text === "ok" && "ready";
-    }, READY_MS_MAX).catch(() => "is not ready");
+    }, MAX_READY_MS).catch(() => "is not ready");
     if (state === "ready") return;
     const log = readFileSync(join(this.dir, `apiserver-${replica}.log`), "utf8").slice(-LOG_TAIL_CHARS);
     throw new Error(`API server ${replica} ${state}; the end of its log:\n${log}`);
@@ -207,7 +207,7 @@ export class Harness {
 
   private writeCredentials(): void {
     const write = (name: string, text: string) => writeFileSync(join(this.dir, name), text);
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     const cas = createClusterCas(env);
     this.cas = cas;
     const { apiserver } = issueControlPlane(cas, { node: "cp", address: "127.0.0.1", extra: ["localhost"] }, env);

@@ -13,7 +13,7 @@ export class HookServer {
   private server!: Server;
 
   async start(harness: Harness, names: string[] = []): Promise<void> {
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     const altNames = ["127.0.0.1", "localhost", ...names];
     const pair = issue(harness.cas.ca, { subject: { commonName: "webhook" }, usages: ["server"], altNames }, env);
     this.server = createServer({ cert: pair.cert, key: pair.key }, (request, response) => {

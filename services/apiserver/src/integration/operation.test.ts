@@ -180,7 +180,7 @@ describe("an API server in operation", () => {
         socket.on("error", reject);
       });
     const before = await fingerprint();
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     const names = { subject: { commonName: "kube-apiserver" }, usages: ["server" as const], altNames: ["localhost", "127.0.0.1"] };
     const renewed = issue(issuer, names, env);
     writeFileSync(file("apiserver.crt"), renewed.cert);

@@ -21,7 +21,7 @@ describe("a front proxy in front of the API server", () => {
       "--requestheader-extra-headers-prefix=X-Remote-Extra-",
     ],
   });
-  const env = () => ({ now_ms: Date.now(), random: systemRandom });
+  const env = () => ({ nowMs: Date.now(), random: systemRandom });
   let proxy: KeyPair;
   before(async () => {
     await harness.start(1);

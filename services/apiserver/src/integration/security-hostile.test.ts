@@ -16,12 +16,12 @@ const SEED = Number(process.env["SEED"] ?? 4);
 const REQUESTS = 10_000;
 const PARALLEL = 32;
 /** How much the server's memory may grow during all requests. */
-const GROWTH_BYTES_MAX = 300 * 1024 * 1024;
+const MAX_GROWTH_BYTES = 300 * 1024 * 1024;
 /** How much CPU time the server may use for a bomb. A successful attack would take much more. */
-const BOMB_S_MAX = 15;
+const MAX_BOMB_SECONDS = 15;
 /** Linux counts CPU time in hundredths of a second. */
-const TICKS_PER_S = 100;
-const BODY_BYTES_MAX = 3 * 1024 * 1024;
+const TICKS_PER_SECOND = 100;
+const MAX_BODY_BYTES = 3 * 1024 * 1024;
 
 describe("hostile requests", () => {
   const harness: Harness = new Harness({ flags: () => ["--request-timeout=30s"] });
@@ -36,10 +36,10 @@ describe("hostile requests", () => {
   after(() => harness.stop());
 
   /**
-   * Sends bytes over TLS. Resolves to everything that is received until the server closes the connection or `wait_ms` is over.
+   * Sends bytes over TLS. Resolves to everything that is received until the server closes the connection or `waitMs` is over.
    */
-  function raw(bytes: string | Buffer, { wait_ms = 120_000, admin: asAdmin = false, keepSending = "" } = {}): Promise<string> {
-    const credentials = asAdmin ? issueAdmin(harness.cas, { now_ms: Date.now(), random: systemRandom }) : {};
+  function raw(bytes: string | Buffer, { waitMs = 120_000, admin: asAdmin = false, keepSending = "" } = {}): Promise<string> {
+    const credentials = asAdmin ? issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom }) : {};
     return new Promise((resolve, reject) => {
       const socket = connect({ host: "127.0.0.1", port: harness.port(0), ca: harness.cas.ca.cert, ...credentials });
       let got = "";
@@ -49,7 +49,7 @@ describe("hostile requests", () => {
         socket.destroy();
         resolve(got);
       };
-      const timer = setTimeout(done, wait_ms);
+      const timer = setTimeout(done, waitMs);
       const drip = setInterval(() => keepSending !== "" && socket.writable && socket.write(keepSending), 100);
       socket.on("data", (chunk) => (got += chunk.toString()));
       socket.on("close", done);
@@ -61,11 +61,11 @@ describe("hostile requests", () => {
   }
   const get = (target: string) => `GET ${target} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`;
   /** The CPU time that the server has used so far. */
-  const cpuTime_s = () => {
+  const cpuTimeSeconds = () => {
     const fields = readFileSync(`/proc/${harness.pid(0)}/stat`, "utf8")
       .replace(/^.*\) /, "")
       .split(" ");
-    return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_S;
+    return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   };
   const statusOf = (reply: string) => Number(/^HTTP\/1.1 (\d+)/.exec(reply)?.[1] ?? 0);
 
@@ -115,7 +115,7 @@ describe("hostile requests", () => {
 
   test("bodies: too large with or without Content-Length, endless, and compressed", async () => {
     const path = "/api/v1/namespaces/a/configmaps";
-    const big = JSON.stringify({ metadata: { name: "big" }, data: { k: "x".repeat(BODY_BYTES_MAX) } });
+    const big = JSON.stringify({ metadata: { name: "big" }, data: { k: "x".repeat(MAX_BODY_BYTES) } });
     const output = await admin.request(path, { method: "POST", body: big }).catch((error) => ({ status: error.code, json: undefined }));
     assert.ok(output.status === 413 || output.status === "EPIPE" || output.status === "ECONNRESET", String(output.status));
     if (output.json) assert.equal(output.json.reason, "RequestEntityTooLarge");
@@ -140,7 +140,7 @@ describe("hostile requests", () => {
 
     for (const reply of await Promise.all(slow)) assert.ok([0, 504].includes(statusOf(reply)), reply.slice(0, 100));
     // Incomplete requests must not block the server.
-    await Promise.all(Array.from({ length: 50 }, () => raw("GET /ver", { wait_ms: 500 })));
+    await Promise.all(Array.from({ length: 50 }, () => raw("GET /ver", { waitMs: 500 })));
     assert.equal((await admin.request("/readyz")).status, 200);
   });
 
@@ -176,15 +176,15 @@ describe("hostile requests", () => {
       ["GET", `${path}?labelSelector=${encodeURIComponent("(".repeat(5_000))}`, "", ""],
     ];
     for (const [method, target, contentType, body] of table) {
-      const before_s = cpuTime_s();
+      const beforeSeconds = cpuTimeSeconds();
       const { status } = await admin.request(target, {
         method,
         ...(body === "" ? {} : { body: Buffer.from(body, "latin1") }),
         headers: { "content-type": contentType },
       });
       assert.ok(status >= 200 && status < 500, `${method} ${contentType}: ${status}`);
-      const used_s = cpuTime_s() - before_s;
-      assert.ok(used_s < BOMB_S_MAX, `${method} ${contentType} took ${used_s} s of CPU time`);
+      const usedSeconds = cpuTimeSeconds() - beforeSeconds;
+      assert.ok(usedSeconds < MAX_BOMB_SECONDS, `${method} ${contentType} took ${usedSeconds} s of CPU time`);
     }
   });
 
@@ -212,6 +212,6 @@ describe("hostile requests", () => {
     assert.equal((await admin.request("/readyz")).status, 200);
     assert.equal((await admin.post("/api/v1/namespaces/a/configmaps", { metadata: { generateName: "after-" } })).status, 201);
     const grown = memory() - before;
-    assert.ok(grown < GROWTH_BYTES_MAX, `grew by ${Math.round(grown / 2 ** 20)} MiB`);
+    assert.ok(grown < MAX_GROWTH_BYTES, `grew by ${Math.round(grown / 2 ** 20)} MiB`);
   });
 });

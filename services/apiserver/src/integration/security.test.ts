@@ -9,7 +9,7 @@ import { expectRejection, expectSuccess, prepareVictim, SECRETS } from "./attack
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 
-const env = () => ({ now_ms: Date.now(), random: systemRandom });
+const env = () => ({ nowMs: Date.now(), random: systemRandom });
 const base64url = (value: object | string | Buffer) =>
   Buffer.from(typeof value === "object" && !Buffer.isBuffer(value) ? JSON.stringify(value) : value).toString("base64url");
 
@@ -44,9 +44,9 @@ describe("attacks on the API server with wrong credentials", () => {
     const masters = { subject: { commonName: "root", organizations: ["system:masters"] }, usages: ["client" as const] };
     await expectRejection(401, new Caller(harness, issue(otherCa, masters, env())).request(SECRETS));
     const { ca } = harness.cas;
-    const past = { ...env(), now_ms: Date.now() - 10 * 86_400_000 };
-    await expectRejection(401, new Caller(harness, issue(ca, { ...masters, validity_ms: 86_400_000 }, past)).request(SECRETS));
-    const future = { ...env(), now_ms: Date.now() + 10 * 86_400_000 };
+    const past = { ...env(), nowMs: Date.now() - 10 * 86_400_000 };
+    await expectRejection(401, new Caller(harness, issue(ca, { ...masters, validityMs: 86_400_000 }, past)).request(SECRETS));
+    const future = { ...env(), nowMs: Date.now() + 10 * 86_400_000 };
     await expectRejection(401, new Caller(harness, issue(ca, masters, future)).request(SECRETS));
     await expectRejection(401, new Caller(harness, issue(ca, { ...masters, usages: ["server"] }, env())).request(SECRETS));
     assert.equal((await new Caller(harness, issue(ca, masters, env())).request(SECRETS)).status, 200);

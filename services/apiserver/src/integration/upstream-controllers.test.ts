@@ -34,7 +34,7 @@ describe("kube-controller-manager", { skip: BINARY === undefined && "no kube-con
   function start(): ChildProcess {
     const file = (name: string) => join(harness.dir, name);
     const base64 = (text: string | Buffer) => Buffer.from(text).toString("base64");
-    const env = { now_ms: Date.now(), random: systemRandom };
+    const env = { nowMs: Date.now(), random: systemRandom };
     const user = issue(harness.cas.ca, { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] }, env);
     const config = {
       apiVersion: "v1",

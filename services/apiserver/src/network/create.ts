@@ -14,14 +14,14 @@ export interface ServiceNetworkConfig {
 }
 
 /** Maximum size of the static band: the lowest node ports, which are allocated last so that users can request them explicitly. */
-const RESERVED_PORTS_MAX = 86;
+const MAX_RESERVED_PORTS = 86;
 
 export function createServiceNetwork(
   { clock, random }: BaseDeps,
   { serviceCidrs, nodePorts }: ServiceNetworkConfig,
   store: EtcdStore,
 ): ServiceNetwork {
-  const reserved = Math.min(RESERVED_PORTS_MAX, Math.floor((nodePorts.last - nodePorts.first) / 32));
+  const reserved = Math.min(MAX_RESERVED_PORTS, Math.floor((nodePorts.last - nodePorts.first) / 32));
   return {
     families: familiesOf(serviceCidrs),
     addresses: new ServiceAddresses({ store, clock, random }),

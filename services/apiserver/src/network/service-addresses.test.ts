@@ -27,8 +27,8 @@ function setUp(...ranges: object[]) {
   const addresses = new ServiceAddresses(deps);
   const taken = () => cachedObjects(store, "ipaddresses").map(({ metadata, spec }) => `${metadata.name} ${spec?.parentRef?.name}`);
   /** Advances the clock, and lets pending storage requests finish. */
-  const advance = async (time_ms: number) => {
-    await clock.advanceAsync(time_ms);
+  const advance = async (timeMs: number) => {
+    await clock.advanceAsync(timeMs);
     for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   };
   /** Writes an allocation record, as the server does together with the Service. Returns false on a conflict. */

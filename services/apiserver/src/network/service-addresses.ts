@@ -26,7 +26,7 @@ export const MANAGER = "ipallocator.k8s.io";
 /** Larger CIDRs have a static band that is allocated last, so that users can request addresses from it. */
 const STATIC_BAND_THRESHOLD = 16;
 /** Only this many addresses at the start of a CIDR are allocated dynamically. An IPv6 /64 is too large to enumerate. */
-const DYNAMIC_ADDRESSES_MAX = 2 ** 32;
+const MAX_DYNAMIC_ADDRESSES = 2 ** 32;
 
 interface ServiceAddressesDeps {
   store: Pick<EtcdStore, "cache" | "read" | "waitUntilFresh">;
@@ -97,7 +97,7 @@ export class ServiceAddresses {
   }
 
   private allocatorFor(range: IpRange): Allocator {
-    const last = Math.min(Number(lastOf(range)), DYNAMIC_ADDRESSES_MAX);
+    const last = Math.min(Number(lastOf(range)), MAX_DYNAMIC_ADDRESSES);
     const reserved = last < STATIC_BAND_THRESHOLD ? 0 : Math.min(Math.max(16, Math.floor((last + 2) / 16)), 256);
     return new Allocator(this.deps.store, this.deps.random, this.records(range), { first: 1, last, reserved });
   }

@@ -26,7 +26,7 @@ const IPV4: ClusterFamilies = ["IPv4"];
 const BOTH: ClusterFamilies = ["IPv4", "IPv6"];
 const definitionFor = (families: ClusterFamilies) => builtinDefinitions(withIpFamilies(families)).find("", "v1", "services")!;
 const definition = definitionFor(IPV4);
-const context: WriteContext = { now_ms: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
+const context: WriteContext = { nowMs: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
 
 function fixture(families = IPV4) {
   const cidrs = families.map((family) => (family === "IPv4" ? "10.96.0.0/12" : "fd00:10:96::/112"));

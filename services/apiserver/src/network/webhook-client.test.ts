@@ -7,7 +7,7 @@ import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { WebhookClient } from "./webhook-client.ts";
 
 describe("the webhook client", () => {
-  const env = { now_ms: Date.now(), random: systemRandom };
+  const env = { nowMs: Date.now(), random: systemRandom };
   const issuer = createCa("webhooks", env);
   const pair = issue(issuer, { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
   const caBundle = Buffer.from(issuer.cert).toString("base64");
@@ -30,9 +30,9 @@ describe("the webhook client", () => {
     server.closeAllConnections();
     server.close();
   });
-  const post = (path: string, timeout_ms = 60_000, ca = caBundle) => {
+  const post = (path: string, timeoutMs = 60_000, ca = caBundle) => {
     const { port } = server.address() as { port: number };
-    return client.post({ url: `https://127.0.0.1:${port}${path}`, caBundle: ca }, {}, timeout_ms);
+    return client.post({ url: `https://127.0.0.1:${port}${path}`, caBundle: ca }, {}, timeoutMs);
   };
 
   test("valid and invalid responses", async () => {

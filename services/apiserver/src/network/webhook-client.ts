@@ -14,11 +14,11 @@ export interface WebhookTarget {
 }
 
 /** Limit for the size of a response. Regular responses are much smaller. */
-const RESPONSE_BYTES_MAX = 10 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 10 * 1024 * 1024;
 /** How many idle connections per webhook are kept for later calls. */
-const IDLE_CONNECTIONS_MAX = 16;
+const MAX_IDLE_CONNECTIONS = 16;
 /** Maximum number of connection pools, one per host and CA. Old ones are evicted, since configurations change over time. */
-const AGENTS_MAX = 200;
+const MAX_AGENTS = 200;
 
 export class WebhookError extends Error {
   override name = "WebhookError";
@@ -38,7 +38,7 @@ interface Exchange {
   url: URL;
   address: Address;
   body: string;
-  timeout_ms: number;
+  timeoutMs: number;
   signal: AbortSignal | undefined;
   fail(kind: Failure, why: string): WebhookError;
 }
@@ -62,8 +62,8 @@ export class WebhookClient {
    * Returns the response, parsed from JSON.
    * @throws WebhookError with the messages of Go's HTTP client
    */
-  async post(target: WebhookTarget, body: object, timeout_ms: number, signal?: AbortSignal): Promise<unknown> {
-    const displayText = urlText(target, timeout_ms);
+  async post(target: WebhookTarget, body: object, timeoutMs: number, signal?: AbortSignal): Promise<unknown> {
+    const displayText = urlText(target, timeoutMs);
     const url = new URL(displayText);
     const fail = (kind: Failure, why: string) => new WebhookError(kind, `failed to call webhook: Post "${displayText}": ${why}`);
     let address: Address;
@@ -74,7 +74,7 @@ export class WebhookClient {
     } catch (error) {
       throw fail("connection", (error as Error).message);
     }
-    const { status, text } = await this.exchange({ target, url, address, body: JSON.stringify(body), timeout_ms, signal, fail });
+    const { status, text } = await this.exchange({ target, url, address, body: JSON.stringify(body), timeoutMs, signal, fail });
     if (status < 200 || status > 299) throw new WebhookError("response", `failed to call webhook: ${rejection(status, text)}`);
     try {
       return readJson(text);
@@ -90,7 +90,7 @@ export class WebhookClient {
   }
 
   private exchange(exchange: Exchange, isRetry = false): Promise<{ status: number; text: string }> {
-    const { target, url, address, body, timeout_ms, signal, fail } = exchange;
+    const { target, url, address, body, timeoutMs, signal, fail } = exchange;
     return new Promise((resolve, reject) => {
       const request = httpsRequest({
         agent: this.agentOf(target, url.hostname),
@@ -124,7 +124,7 @@ export class WebhookClient {
         request.destroy();
       };
       const abort = () => stop(fail("timeout", "context canceled"));
-      const timer = this.clock.setTimeout(() => stop(fail("timeout", "context deadline exceeded")), timeout_ms);
+      const timer = this.clock.setTimeout(() => stop(fail("timeout", "context deadline exceeded")), timeoutMs);
       signal?.addEventListener("abort", abort, { once: true });
       request.on("error", (error: NodeJS.ErrnoException) => {
         // The webhook closed an idle connection just as it was reused, so the request is retried once.
@@ -136,7 +136,7 @@ export class WebhookClient {
         let size = 0;
         response.on("data", (chunk: Buffer) => {
           size += chunk.length;
-          if (size > RESPONSE_BYTES_MAX) stop(fail("response", `the response is longer than ${RESPONSE_BYTES_MAX} bytes`));
+          if (size > MAX_RESPONSE_BYTES) stop(fail("response", `the response is longer than ${MAX_RESPONSE_BYTES} bytes`));
           else chunks.push(chunk);
         });
         response.on("error", (error) => finish(() => reject(fail("connection", error.message))));
@@ -148,11 +148,11 @@ export class WebhookClient {
 
   private agentOf({ caBundle }: WebhookTarget, host: string): Agent {
     const key = `${host}\n${caBundle ?? ""}`;
-    const agent = this.agents.get(key) ?? new Agent({ keepAlive: true, maxFreeSockets: IDLE_CONNECTIONS_MAX, ...trustOptions(caBundle) });
+    const agent = this.agents.get(key) ?? new Agent({ keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS, ...trustOptions(caBundle) });
     // Move the agent to the end of the map, so that the first one is the least recently used.
     this.agents.delete(key);
     this.agents.set(key, agent);
-    if (this.agents.size > AGENTS_MAX) this.evictIdle();
+    if (this.agents.size > MAX_AGENTS) this.evictIdle();
     return agent;
   }
 
@@ -168,8 +168,8 @@ export class WebhookClient {
 }
 
 /** Returns the webhook's URL for error messages. For services it contains the port even if that is 443, as upstream. */
-function urlText({ url, service }: WebhookTarget, timeout_ms: number): string {
-  const query = `timeout=${formatDuration(timeout_ms)}`;
+function urlText({ url, service }: WebhookTarget, timeoutMs: number): string {
+  const query = `timeout=${formatDuration(timeoutMs)}`;
   if (url !== undefined) return `${withCleanPath(url)}${url.includes("?") ? "&" : "?"}${query}`;
   const { namespace, name, path = "/", port = 443 } = service!;
   return `${withCleanPath(`https://${name}.${namespace}.svc:${port}/${path}`)}?${query}`;

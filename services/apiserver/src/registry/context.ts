@@ -26,7 +26,7 @@ export interface ServerContext {
    * The value of --min-request-timeout. A watch without timeoutSeconds times out after a random time between this and twice this, so that
    * clients don't all reconnect at once.
    */
-  readonly minRequestTimeout_seconds: number;
+  readonly minRequestTimeoutSeconds: number;
 }
 
 declare const cachesAreFilled: unique symbol;
@@ -49,7 +49,7 @@ export function writeContext(
   { user, info, warnings }: Pick<Call, "user"> & Partial<Pick<Call, "info" | "warnings">>,
 ): WriteContext {
   return {
-    now_ms: ctx.clock.now(),
+    nowMs: ctx.clock.now(),
     newUid: () => uuid(ctx.random),
     randomSuffix: (length) => randomName(ctx.random, length),
     namespace,

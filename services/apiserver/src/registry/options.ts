@@ -10,7 +10,7 @@ export interface WriteOptions {
 }
 
 const FIELD_VALIDATIONS: readonly string[] = ["Ignore", "Strict", "Warn"] satisfies FieldValidation[];
-const MANAGER_BYTES_MAX = 128;
+const MAX_MANAGER_BYTES = 128;
 const KINDS: Record<string, string> = { create: "CreateOptions", update: "UpdateOptions", patch: "PatchOptions" };
 
 /** Returns the error for invalid options. It looks like an error about an unnamed object of the group meta.k8s.io. */
@@ -55,7 +55,7 @@ export function checkDryRun(values: readonly string[], errors: FieldErrors): voi
 const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
 
 function checkManager(manager: string, errors: FieldErrors): void {
-  if (Buffer.byteLength(manager) > MANAGER_BYTES_MAX) errors.tooLong("fieldManager", MANAGER_BYTES_MAX);
+  if (Buffer.byteLength(manager) > MAX_MANAGER_BYTES) errors.tooLong("fieldManager", MAX_MANAGER_BYTES);
   const found = UNPRINTABLE.exec(manager);
   if (!found) return;
   const code = found[0].codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0");
@@ -65,7 +65,7 @@ function checkManager(manager: string, errors: FieldErrors): void {
 
 /** If a client names no field manager, the first word of its user agent is used, such as "kubectl". */
 function managerOf(userAgent: string): string {
-  return (userAgent.split("/")[0] || "unknown").slice(0, MANAGER_BYTES_MAX);
+  return (userAgent.split("/")[0] || "unknown").slice(0, MAX_MANAGER_BYTES);
 }
 
 /** Reads an integer from the query. @throws ApiError BadRequest with Go's error message */

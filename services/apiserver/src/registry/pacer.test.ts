@@ -4,10 +4,10 @@ import { pacer } from "./pacer.ts";
 import { apiFixture } from "./testing/api.ts";
 
 /** Returns whether a dry run yielded to the event loop before its response. */
-async function yields(step_ms: number): Promise<boolean> {
+async function yields(stepMs: number): Promise<boolean> {
   const { clock, request: send } = apiFixture();
-  let now_ms = 0;
-  clock.monotonic = () => (now_ms += step_ms);
+  let nowMs = 0;
+  clock.monotonic = () => (nowMs += stepMs);
   let hasYielded = false;
   const turn = setImmediate(() => (hasYielded = true));
   const created = await send("POST", "/api/v1/namespaces/ns/configmaps?dryRun=All", { metadata: { name: "a" } });
@@ -22,6 +22,6 @@ test("a slow write yields to other requests between its steps, and a fast one do
 });
 
 test("a write in a simulation never waits for the real event loop", () => {
-  let now_ms = 0;
-  assert.equal(pacer({ isSimulated: true, monotonic: () => (now_ms += 100) })(), undefined);
+  let nowMs = 0;
+  assert.equal(pacer({ isSimulated: true, monotonic: () => (nowMs += 100) })(), undefined);
 });

@@ -9,11 +9,11 @@ const SLICE_MS = 20;
  */
 export function pacer(clock: Pick<Clock, "monotonic" | "isSimulated">): () => Promise<void> | undefined {
   if (clock.isSimulated) return () => undefined;
-  let start_ms = clock.monotonic();
+  let startMs = clock.monotonic();
   const pause = async () => {
     // Two event loop iterations, because the first may finish before sockets have been polled.
     await new Promise<void>((resolve) => setImmediate(() => setImmediate(resolve)));
-    start_ms = clock.monotonic();
+    startMs = clock.monotonic();
   };
-  return () => (clock.monotonic() - start_ms < SLICE_MS ? undefined : pause());
+  return () => (clock.monotonic() - startMs < SLICE_MS ? undefined : pause());
 }

@@ -5,7 +5,7 @@ const KEY = "all";
 
 export interface Repeated {
   name: string;
-  period_ms: number;
+  periodMs: number;
   work(): Promise<void>;
 }
 
@@ -13,17 +13,17 @@ export interface Repeated {
 export function repeat(
   deps: Pick<ServerContext, "clock" | "random" | "log">,
   signal: AbortSignal,
-  { name, period_ms, work }: Repeated,
+  { name, periodMs, work }: Repeated,
 ): Reconciler {
   const loop = new Reconciler(deps, {
     name,
-    queue: { initial_ms: Math.min(period_ms, 100), max_ms: period_ms },
+    queue: { initialMs: Math.min(periodMs, 100), maxMs: periodMs },
     reconcile: async () => {
       await work();
-      return { requeueAfter_ms: period_ms };
+      return { requeueAfterMs: periodMs };
     },
   });
-  loop.queue.addAfter(KEY, period_ms);
+  loop.queue.addAfter(KEY, periodMs);
   loop.start(signal);
   return loop;
 }

@@ -15,7 +15,7 @@ export interface ClientCertificate {
   /** SHA-256 of the certificate, as hexadecimal digits. */
   fingerprint: string;
   /** When it expires, in milliseconds since the epoch. The certificates of simulated connections don't. */
-  notAfter_ms?: number;
+  notAfterMs?: number;
 }
 
 /** The credentials that a request contains. Authentication decides whether they are valid. */
@@ -39,7 +39,7 @@ export const PATCH_ANNOTATION = "patch.webhook.admission.k8s.io/";
 /** What the handlers of a request report to its metrics. */
 export interface RequestStats {
   /** The time spent in admission webhooks and in the queues of API Priority and Fairness, which the latency SLI excludes. */
-  waited_ms: number;
+  waitedMs: number;
   /** Whether the server has rejected the request to protect itself from overload. */
   isThrottled: boolean;
 }
@@ -52,7 +52,7 @@ export interface Call {
   readonly contentType: string | undefined;
   readonly accept: string | undefined;
   readonly ifNoneMatch: string | undefined;
-  readonly now_ms: number;
+  readonly nowMs: number;
   readonly userAgent: string;
   /** The header of W3C Trace Context, if the client has sent one. */
   readonly traceparent?: string | undefined;

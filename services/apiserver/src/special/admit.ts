@@ -50,7 +50,7 @@ export function trackSender(
   const { subresource } = call.info;
   trackManagedFields(definitionForKind(def, kind), object, undefined, {
     manager,
-    now_ms: clock.now(),
+    nowMs: clock.now(),
     ...(subresource ? { subresource } : {}),
   });
 }

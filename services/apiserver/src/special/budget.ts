@@ -14,7 +14,7 @@ import { forbidden } from "../request/errors.ts";
 /**
  * Limit of evictions that the disruption controller hasn't confirmed yet. If there are more, the controller probably doesn't run.
  */
-const DISRUPTED_MAX = 2_000;
+const MAX_DISRUPTED = 2_000;
 const RETRY_SECONDS = 10;
 const BUDGETS = { group: "policy", resource: "poddisruptionbudget" };
 const VIOLATES_BUDGET = "Cannot evict pod as it would violate the pod's disruption budget.";
@@ -29,7 +29,7 @@ export type EvictionCost = { kind: "free" } | { kind: "disruption"; status: Budg
  * pods.
  * @throws ApiError TooManyRequests; ApiError Forbidden
  */
-export function evictionCostOf(budget: PodDisruptionBudget, pod: Pod, now_ms: number): EvictionCost {
+export function evictionCostOf(budget: PodDisruptionBudget, pod: Pod, nowMs: number): EvictionCost {
   const { spec, status, metadata } = budget;
   const budgetName = metadata.name!;
   const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0, disruptedPods = {} } = status ?? {};
@@ -41,7 +41,7 @@ export function evictionCostOf(budget: PodDisruptionBudget, pod: Pod, now_ms: nu
     const why = "pdb disruptions allowed is negative";
     throw withCause(forbidden(BUDGETS, budgetName, why), `${name} does not allow evicting pods currently: ${why}`);
   }
-  if (Object.keys(disruptedPods).length > DISRUPTED_MAX) {
+  if (Object.keys(disruptedPods).length > MAX_DISRUPTED) {
     const error = forbidden(BUDGETS, budgetName, "DisruptedPods map too big - too many evictions not confirmed by PDB controller");
     throw withCause(error, `${name} does not allow evicting pods currently: too many pending evictions not confirmed by PDB controller`);
   }
@@ -50,9 +50,9 @@ export function evictionCostOf(budget: PodDisruptionBudget, pod: Pod, now_ms: nu
   const spent = {
     ...status,
     disruptionsAllowed: disruptionsAllowed - 1,
-    disruptedPods: { ...disruptedPods, [pod.metadata.name!]: rfc3339(now_ms) },
+    disruptedPods: { ...disruptedPods, [pod.metadata.name!]: rfc3339(nowMs) },
   } as BudgetStatus;
-  return { kind: "disruption", status: disruptionsAllowed === 1 ? withDisruptionAllowed(spent, now_ms) : spent };
+  return { kind: "disruption", status: disruptionsAllowed === 1 ? withDisruptionAllowed(spent, nowMs) : spent };
 }
 
 /**

@@ -20,9 +20,9 @@ export interface Component {
   probe(): Promise<Health>;
 }
 
-const PROBE_MS_MAX = 20_000;
+const MAX_PROBE_MS = 20_000;
 /** Responses are truncated to this length. */
-const BODY_CHARS_MAX = 1024;
+const MAX_BODY_CHARS = 1024;
 
 /**
  * Returns the components that upstream checks, at the addresses that it uses: the scheduler and the controller manager on this host, and
@@ -39,11 +39,11 @@ export function controlPlane(clock: Clock, etcd: EtcdConfig, healthz: Healthz = 
 /** As upstream, the component's certificate isn't verified, since no secrets are sent. */
 function httpsHealthz(url: string): Promise<Health> {
   return new Promise((resolve) => {
-    const request = httpsRequest(url, { rejectUnauthorized: false, timeout: PROBE_MS_MAX }, (response) => {
+    const request = httpsRequest(url, { rejectUnauthorized: false, timeout: MAX_PROBE_MS }, (response) => {
       let body = "";
       response.setEncoding("utf8");
       response.on("data", (text: string) => {
-        body = (body + text).slice(0, BODY_CHARS_MAX);
+        body = (body + text).slice(0, MAX_BODY_CHARS);
       });
       response.on("end", () => {
         const { statusCode = 0 } = response;
@@ -66,7 +66,7 @@ function reason(error: NodeJS.ErrnoException & { address?: string; port?: number
 async function probeMember(clock: Clock, address: string, { tls, dial }: EtcdConfig): Promise<Health> {
   const channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial: dial ?? hotPathDial });
   try {
-    await channel.call(KVService.range, RangeRequest.create({ key: Buffer.from(`${ETCD_PREFIX}health`) }), { timeout_ms: PROBE_MS_MAX });
+    await channel.call(KVService.range, RangeRequest.create({ key: Buffer.from(`${ETCD_PREFIX}health`) }), { timeoutMs: MAX_PROBE_MS });
     return { message: "ok" };
   } catch (error) {
     return { error: (error as Error).message };

@@ -34,7 +34,7 @@ import { beingProcessed, evictionCostOf } from "./budget.ts";
 const EVICTION = { schema: "policy/v1.Eviction", group: "policy", version: "v1", kind: "Eviction", alsoIn: ["policy/v1beta1"] };
 /** Admission runs for the Eviction, not for the resulting deletion. */
 const NO_ADMISSION = createAdmission([]);
-const CONFLICT_RETRIES_MAX = 20;
+const MAX_CONFLICT_RETRIES = 20;
 const SUCCESS = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 };
 
 /** Handles POST pods/NAME/eviction, which deletes a pod if its PodDisruptionBudget allows that. */
@@ -51,7 +51,7 @@ export async function evictPod(ctx: ServerContext, call: Call, pods: ResourceDef
   // Admission may change the options.
   const options = await admitUnstored(ctx, call, { definition: pods, kind: EVICTION, dryRun }, eviction, () => optionsOf(eviction, name));
   const admitted = { ...ctx, admission: NO_ADMISSION };
-  for (let attempt = 0; attempt < CONFLICT_RETRIES_MAX; attempt++) {
+  for (let attempt = 0; attempt < MAX_CONFLICT_RETRIES; attempt++) {
     const pod = (await getEntry(ctx, pods, namespace, name)).object as Pod;
     const permit = await permitFor(ctx, namespace, pod, dryRun);
     const requestedVersion = options.preconditions?.resourceVersion;
@@ -106,10 +106,10 @@ async function markPod(
   return { ...(uid ? { uid } : {}), ...(resourceVersion ? { resourceVersion: entry.object.metadata.resourceVersion } : {}) };
 }
 
-function withDisruptionTarget(current: KubeObject, now_ms: number): KubeObject {
+function withDisruptionTarget(current: KubeObject, nowMs: number): KubeObject {
   const { status } = current as Pod;
   const why = { reason: "EvictionByEvictionAPI", message: "Eviction API: evicting" };
-  const conditions = replaceCondition(status?.conditions, { type: "DisruptionTarget", status: "True", ...why }, now_ms);
+  const conditions = replaceCondition(status?.conditions, { type: "DisruptionTarget", status: "True", ...why }, nowMs);
   return { ...current, status: { ...status, conditions } };
 }
 

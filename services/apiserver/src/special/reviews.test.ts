@@ -27,7 +27,7 @@ async function send(resource: string, spec: object, user: User = { name: "jane",
   const definition = ctx.definitions.get("authorization.k8s.io", "v1", resource);
   const call = {
     info: { verb: "create", namespace: definition.namespaced ? "ns" : "" },
-    now_ms: 0,
+    nowMs: 0,
     query: new URLSearchParams(),
     user,
     userAgent: "test",

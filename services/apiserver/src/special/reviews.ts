@@ -61,7 +61,7 @@ export function reviews(authorizer: Authorizer, authenticator: Authenticator): [
       `${AUTHENTICATION}/selfsubjectreviews:create`,
       review((call, object) => ({
         ...emptyReview(object),
-        metadata: { creationTimestamp: rfc3339(call.now_ms) },
+        metadata: { creationTimestamp: rfc3339(call.nowMs) },
         status: { userInfo: userInfo(call.user) },
       })),
     ],
@@ -98,7 +98,7 @@ function review(evaluate: (call: Call, object: KubeObject) => KubeObject | Promi
     checkIdentity(def, object, { namespace: call.info.namespace });
     removeSystemFields(object.metadata);
     dedupOwners(object, call.warnings, false);
-    trackManagedFields(def, object, undefined, { manager: options.manager, now_ms: call.now_ms });
+    trackManagedFields(def, object, undefined, { manager: options.manager, nowMs: call.nowMs });
     await admitUnstored(ctx, call, { definition: def, kind: def, dryRun: options.dryRun }, object, () => check?.(call, object, def));
     return { type: "object", code: 201, definition: def, object: await evaluate(call, object) };
   };

@@ -35,12 +35,12 @@ async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadat
     body: async () => Buffer.from(JSON.stringify(body)),
   } as unknown as Call;
   const accounts = ctx.definitions.get("", "v1", "serviceaccounts");
-  const operation = tokenRequest(tokens, { maxExpiration_seconds: 0, extendExpiration: true, ...lifetimes });
+  const operation = tokenRequest(tokens, { maxExpirationSeconds: 0, extendExpiration: true, ...lifetimes });
   try {
     const { object } = (await operation(ctx, call, accounts)) as Reply & { object: object };
-    const { expiration_seconds, warnAfter_seconds, node } = issued[0]!;
+    const { expirationSeconds, warnAfterSeconds, node } = issued[0]!;
     const renew = (Date.parse((object as TokenResponse).status.expirationTimestamp) - clock.now()) / 1000;
-    return [expiration_seconds, warnAfter_seconds, renew, ...call.warnings, ...(node ? [node.name] : [])];
+    return [expirationSeconds, warnAfterSeconds, renew, ...call.warnings, ...(node ? [node.name] : [])];
   } catch (error) {
     return (error as ApiError).message;
   }
@@ -66,9 +66,9 @@ test("all other tokens have the requested lifetime", async () => {
 
 test("a configured limit shortens a token with a warning, but not the year of a pod's token", async () => {
   const warning = "requested expiration of 9000 seconds shortened to 3607 seconds";
-  assert.deepEqual(await request({ expirationSeconds: 9000 }, { maxExpiration_seconds: 3607 }), [3607, undefined, 3607, warning]);
+  assert.deepEqual(await request({ expirationSeconds: 9000 }, { maxExpirationSeconds: 3607 }), [3607, undefined, 3607, warning]);
   const spec = { expirationSeconds: 3607, boundObjectRef: POD };
-  assert.deepEqual(await request(spec, { maxExpiration_seconds: 7200 }), [YEAR, 3607, 3607, "w1"]);
+  assert.deepEqual(await request(spec, { maxExpirationSeconds: 7200 }), [YEAR, 3607, 3607, "w1"]);
 });
 
 test("a request for another account, or for an earlier one of the same name, is rejected", async () => {

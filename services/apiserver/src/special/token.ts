@@ -13,8 +13,8 @@ import { type BoundObjectReference, bindingOf } from "./token-binding.ts";
 
 const GROUP = "authentication.k8s.io";
 const TOKEN_REQUEST = { schema: "authentication/v1.TokenRequest", group: GROUP, version: "v1", kind: "TokenRequest" };
-const SECONDS_MIN = 600;
-const SECONDS_MAX = 2 ** 32;
+const MIN_SECONDS = 600;
+const MAX_SECONDS = 2 ** 32;
 const SECONDS_DEFAULT = 3600;
 
 /**
@@ -26,7 +26,7 @@ const YEAR_SECONDS = 365 * 24 * 3600;
 
 export interface Lifetimes {
   /** The value of --service-account-max-token-expiration. Zero means no limit. */
-  maxExpiration_seconds: number;
+  maxExpirationSeconds: number;
   /** The value of --service-account-extend-token-expiration. */
   extendExpiration: boolean;
 }
@@ -38,21 +38,21 @@ interface Spec {
 }
 
 /** Handles POST serviceaccounts/NAME/token (KEP-1205). */
-export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_seconds, extendExpiration }: Lifetimes): Operation {
+export function tokenRequest(tokens: ServiceAccountTokens, { maxExpirationSeconds, extendExpiration }: Lifetimes): Operation {
   return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const { namespace, name } = call.info;
     const options = writeOptions(call);
     const request = decodeSubresource(call, def, TOKEN_REQUEST, await call.body(), options);
     request["spec"] = { expirationSeconds: SECONDS_DEFAULT, ...(request["spec"] as Spec | undefined) };
     trackSender(ctx, call, def, TOKEN_REQUEST, request, options);
-    const now_ms = ctx.clock.now();
+    const nowMs = ctx.clock.now();
     const spec = await admitUnstored(ctx, call, { definition: def, kind: TOKEN_REQUEST, dryRun: options.dryRun }, request, async () => {
       checkName(name, request.metadata.name);
-      return complete(request, (await getEntry(ctx, def, namespace, name)).object, tokens.audiences, now_ms);
+      return complete(request, (await getEntry(ctx, def, namespace, name)).object, tokens.audiences, nowMs);
     });
     const { audiences, expirationSeconds: requested } = spec;
     const binding = spec.boundObjectRef ? await bindingOf(ctx, namespace, name, spec.boundObjectRef) : {};
-    const seconds = maxExpiration_seconds > 0 ? Math.min(requested, maxExpiration_seconds) : requested;
+    const seconds = maxExpirationSeconds > 0 ? Math.min(requested, maxExpirationSeconds) : requested;
     if (seconds < requested) call.warnings.push(`requested expiration of ${requested} seconds shortened to ${seconds} seconds`);
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));
     const extended = extendExpiration && binding.pod !== undefined && seconds === EXTENDED_SECONDS && forApi;
@@ -60,8 +60,8 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
       namespace,
       serviceAccount: { name, uid: request.metadata.uid! },
       audiences,
-      expiration_seconds: extended ? YEAR_SECONDS : seconds,
-      warnAfter_seconds: extended ? seconds : undefined,
+      expirationSeconds: extended ? YEAR_SECONDS : seconds,
+      warnAfterSeconds: extended ? seconds : undefined,
       ...binding,
     });
     call.annotations["authentication.kubernetes.io/issued-credential-id"] = `JTI=${id}`;
@@ -71,7 +71,7 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
       metadata: request.metadata,
       spec: { ...spec, expirationSeconds: seconds },
       // The kubelet renews the token by this time, so an extended token reports its requested lifetime here.
-      status: { token, expirationTimestamp: rfc3339(now_ms + seconds * 1000) },
+      status: { token, expirationTimestamp: rfc3339(nowMs + seconds * 1000) },
     };
     return { type: "object", code: 201, definition: undefined, object: withNulls(def, object) };
   };
@@ -81,7 +81,7 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
  * Fills in what a request has omitted, and discards its status. Returns its spec.
  * @throws ApiError if the request is meant for another service account, or is invalid
  */
-function complete(request: KubeObject, account: Stored, apiAudiences: readonly string[], now_ms: number) {
+function complete(request: KubeObject, account: Stored, apiAudiences: readonly string[], nowMs: number) {
   const { metadata } = request;
   const { name, namespace, uid } = account.metadata;
   if (metadata.uid && metadata.uid !== uid) {
@@ -93,7 +93,7 @@ function complete(request: KubeObject, account: Stored, apiAudiences: readonly s
   const spec = { ...requested, audiences, expirationSeconds: requested.expirationSeconds ?? SECONDS_DEFAULT };
   checkSeconds(spec.expirationSeconds);
   Object.assign(request, {
-    metadata: { ...metadata, name, namespace, uid, creationTimestamp: rfc3339(now_ms) },
+    metadata: { ...metadata, name, namespace, uid, creationTimestamp: rfc3339(nowMs) },
     spec,
     status: { token: "" },
   });
@@ -110,7 +110,7 @@ function checkName(account: string, requested: string | undefined): void {
 
 function checkSeconds(requested: number): void {
   const errors = new FieldErrors();
-  if (requested < SECONDS_MIN) errors.invalid("spec.expirationSeconds", requested, "may not specify a duration less than 10 minutes");
-  if (requested > SECONDS_MAX) errors.invalid("spec.expirationSeconds", requested, "may not specify a duration larger than 2^32 seconds");
+  if (requested < MIN_SECONDS) errors.invalid("spec.expirationSeconds", requested, "may not specify a duration less than 10 minutes");
+  if (requested > MAX_SECONDS) errors.invalid("spec.expirationSeconds", requested, "may not specify a duration larger than 2^32 seconds");
   if (!errors.empty) throw invalidError(GROUP, "TokenRequest", "", errors);
 }

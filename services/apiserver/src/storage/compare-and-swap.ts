@@ -3,7 +3,7 @@ import type { EtcdStore } from "./etcd-store.ts";
 import { resourceOfKey } from "./keys.ts";
 
 /** Maximum number of retries after conflicts. */
-const CONFLICT_RETRIES_MAX = 50;
+const MAX_CONFLICT_RETRIES = 50;
 
 /** The result of an attempt. */
 export type Attempt<T> =
@@ -33,7 +33,7 @@ export async function compareAndSwap<T>(
   let stored = store.cache(resourceOfKey(key)).get(key);
   let newest = stored === undefined;
   if (newest) stored = await store.read(key);
-  for (let tries = 0; tries < CONFLICT_RETRIES_MAX; tries++) {
+  for (let tries = 0; tries < MAX_CONFLICT_RETRIES; tries++) {
     const seen = stored;
     try {
       const outcome = await attempt(seen);

@@ -8,7 +8,7 @@ import { EtcdStore } from "./etcd-store.ts";
 export interface StorageConfig {
   etcd: EtcdConfig;
   /** Time between two compactions. 0 disables them. */
-  compaction_ms: number;
+  compactionMs: number;
   /** Undefined if nothing is encrypted at rest. */
   encryption: EncryptionConfig | undefined;
 }
@@ -23,12 +23,12 @@ export interface Storage {
 /** @param deps `dial` opens connections to etcd. By default it uses real sockets */
 export function createStorage(
   deps: BaseDeps & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
-  { etcd, compaction_ms, encryption }: StorageConfig,
+  { etcd, compactionMs, encryption }: StorageConfig,
 ): Storage {
   const { clock, log, dial, tracer } = deps;
   const encrypted = createEncryption(deps, encryption);
   const store = new EtcdStore(clock, log, { ...etcd, dial, tracer }, encrypted?.transformer, deps.onEtcdRestored);
-  const compactor = new Compactor(store.compaction, clock, log, compaction_ms);
+  const compactor = new Compactor(store.compaction, clock, log, compactionMs);
   return {
     store,
     start() {

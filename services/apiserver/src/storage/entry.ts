@@ -2,7 +2,7 @@ import { apiError, jsonText, type KubeObject, type Stored } from "@flotilla/api"
 import { readJson } from "@flotilla/base";
 
 const METADATA = Buffer.from('"metadata":{');
-const HEAD_BYTES_MAX = 256;
+const MAX_HEAD_BYTES = 256;
 const [OPEN_BRACE, CLOSE_BRACE] = Buffer.from("{}");
 
 /**
@@ -85,7 +85,7 @@ function parse(key: string, json: Buffer): KubeObject {
  */
 export function entryAt(entry: Entry, revision: number): Entry {
   const { json } = entry;
-  const head = json.toString("latin1", 0, Math.min(HEAD_BYTES_MAX, json.length));
+  const head = json.toString("latin1", 0, Math.min(MAX_HEAD_BYTES, json.length));
   const spliced = `"metadata":{"resourceVersion":"${entry.revision}"`;
   const at = head.indexOf(spliced);
   if (at < 0) return new Entry(entry.key, revision, reencode(json, revision), entry.lease);
@@ -100,7 +100,7 @@ export function isSameObject(a: Entry, b: Entry): boolean {
 }
 
 function withResourceVersion(value: Buffer, revision: number): Buffer {
-  const at = value.subarray(0, HEAD_BYTES_MAX).indexOf(METADATA);
+  const at = value.subarray(0, MAX_HEAD_BYTES).indexOf(METADATA);
   if (at < 0) return reencode(value, revision);
   const end = at + METADATA.length;
   const version = value[end] === 0x7d ? `"resourceVersion":"${revision}"` : `"resourceVersion":"${revision}",`;

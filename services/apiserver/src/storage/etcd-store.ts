@@ -15,12 +15,12 @@ import { ETCD_PREFIX, resourceOfKey } from "./keys.ts";
 import { WatchCache } from "./watch-cache.ts";
 
 /** How long a read waits for the cache to catch up. After that the client gets a retryable error. */
-const CACHE_SYNC_MS_MAX = 5_000;
+const MAX_CACHE_SYNC_MS = 5_000;
 /** The feed probes etcd every two seconds. After this long without success, the server reports that it isn't ready. */
-const SILENCE_MS_MAX = 15_000;
+const MAX_SILENCE_MS = 15_000;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
 const FLUSH_PERIOD_MS = 10;
-const WRITTEN_MAX = 1_000;
+const MAX_WRITTEN = 1_000;
 const NO_LEASE = "0";
 
 export type WriteResult = { ok: true; entry: Entry } | { ok: false; current: Entry | undefined };
@@ -40,7 +40,7 @@ export class EtcdStore {
   private readonly feed: Feed;
   private readonly readIndex: ReadIndex;
   private readonly caches = new Map<string, WatchCache>();
-  private readonly history_max: number | undefined;
+  private readonly maxHistory: number | undefined;
   /** Each of these sends the events that a watch has collected. */
   private readonly pendingFlushes = new Set<() => void>();
   readonly revokeLease = (lease: string): Promise<void> => this.client.revokeLease(lease);
@@ -79,7 +79,7 @@ export class EtcdStore {
       for (const flush of this.pendingFlushes) flush();
       this.pendingFlushes.clear();
     });
-    this.history_max = config.history_max;
+    this.maxHistory = config.maxHistory;
     this.client = new EtcdClient(clock, log, config);
     this.feed = new Feed(this.client, clock, log, {
       load: (revision, values) => this.load(revision, values),
@@ -90,7 +90,7 @@ export class EtcdStore {
       },
       reached: (revision) => {
         // If part of the history was lost, the feed never delivers some of these writes, so they are removed here.
-        if (this.written.size > WRITTEN_MAX) for (const at of this.written.keys()) if (at <= revision) this.written.delete(at);
+        if (this.written.size > MAX_WRITTEN) for (const at of this.written.keys()) if (at <= revision) this.written.delete(at);
         this.pacer.changed();
       },
       rolledBack:
@@ -122,8 +122,8 @@ export class EtcdStore {
   get fault(): string | undefined {
     if (this.restored) return this.restored.message;
     if (!this.loaded) return "etcd is unavailable";
-    const { silence_ms } = this.feed;
-    return silence_ms > SILENCE_MS_MAX ? `no response from etcd for ${Math.round(silence_ms / 1000)} s` : undefined;
+    const { silenceMs } = this.feed;
+    return silenceMs > MAX_SILENCE_MS ? `no response from etcd for ${Math.round(silenceMs / 1000)} s` : undefined;
   }
 
   /** The revision that the caches have reached. Lists return it as their resourceVersion. */
@@ -133,7 +133,7 @@ export class EtcdStore {
 
   cache(resource: string): WatchCache {
     let cache = this.caches.get(resource);
-    if (!cache) this.caches.set(resource, (cache = new WatchCache(this.loadRevision, this.history_max)));
+    if (!cache) this.caches.set(resource, (cache = new WatchCache(this.loadRevision, this.maxHistory)));
     return cache;
   }
 
@@ -158,7 +158,7 @@ export class EtcdStore {
   }
 
   private async waitFor(revision: number): Promise<true> {
-    if (await this.feed.waitFor(revision, CACHE_SYNC_MS_MAX)) return true;
+    if (await this.feed.waitFor(revision, MAX_CACHE_SYNC_MS)) return true;
     throw tooLargeVersion(revision, this.revision);
   }
 
@@ -285,8 +285,8 @@ export class EtcdStore {
     return { ok: false, current: current && this.entryOf(current) };
   }
 
-  grantLease(ttl_seconds: number): Promise<string> {
-    return this.client.grantLease(ttl_seconds);
+  grantLease(ttlSeconds: number): Promise<string> {
+    return this.client.grantLease(ttlSeconds);
   }
 
   get compaction(): Pick<EtcdClient, "txn" | "compact"> {
@@ -299,9 +299,9 @@ export class EtcdStore {
 
   /** Reports a request that has just been sent to `onRequest` when it ends. */
   private measured<T>(operation: string, key: string, request: Promise<T>): Promise<T> {
-    const started_ms = this.clock.monotonic();
+    const startedMs = this.clock.monotonic();
     const report = (failed: boolean) =>
-      this.onRequest?.(operation, resourceOfKey(key), (this.clock.monotonic() - started_ms) / 1000, failed);
+      this.onRequest?.(operation, resourceOfKey(key), (this.clock.monotonic() - startedMs) / 1000, failed);
     request.then(
       () => report(false),
       () => report(true),

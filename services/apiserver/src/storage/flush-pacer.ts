@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "@flotilla/base";
 
 /**
- * Throttles `flush`: it runs immediately after an idle period, but at most once per `period_ms`. Each flush costs one write per watch, so
+ * Throttles `flush`: it runs immediately after an idle period, but at most once per `periodMs`. Each flush costs one write per watch, so
  * under load many changes share it:
  *
  *   changes  x      x x x x x x
@@ -9,22 +9,22 @@ import type { Clock, Timer } from "@flotilla/base";
  */
 export class FlushPacer {
   private readonly clock: Clock;
-  private readonly period_ms: number;
+  private readonly periodMs: number;
   private readonly flush: () => void;
-  private last_ms = Number.NEGATIVE_INFINITY;
+  private lastMs = Number.NEGATIVE_INFINITY;
   private timer: Timer | undefined;
 
-  constructor(clock: Clock, period_ms: number, flush: () => void) {
+  constructor(clock: Clock, periodMs: number, flush: () => void) {
     this.clock = clock;
-    this.period_ms = period_ms;
+    this.periodMs = periodMs;
     this.flush = flush;
   }
 
   changed(): void {
     if (this.timer) return;
-    const wait_ms = this.last_ms + this.period_ms - this.clock.monotonic();
-    if (wait_ms <= 0) this.run();
-    else this.timer = this.clock.setTimeout(() => this.run(), wait_ms);
+    const waitMs = this.lastMs + this.periodMs - this.clock.monotonic();
+    if (waitMs <= 0) this.run();
+    else this.timer = this.clock.setTimeout(() => this.run(), waitMs);
   }
 
   stop(): void {
@@ -33,7 +33,7 @@ export class FlushPacer {
 
   private run(): void {
     this.timer = undefined;
-    this.last_ms = this.clock.monotonic();
+    this.lastMs = this.clock.monotonic();
     this.flush();
   }
 }

@@ -10,9 +10,9 @@ export const nodeNameOf = ({ object }: Entry): string => (object["spec"] as { no
 /** The name of the index by node, which is not a valid label. */
 const BY_NODE = " node";
 /** Maximum number of indexes per resource. The least recently used one is evicted. */
-const INDEXES_MAX = 8;
+const MAX_INDEXES = 8;
 /** An index that is unused for this many changes is dropped. */
-const CHANGES_MAX = 10_000;
+const MAX_CHANGES = 10_000;
 
 interface Index {
   /** The keys of the objects by value. */
@@ -39,7 +39,7 @@ export class ValueIndexes {
   changed(key: string): void {
     for (const [name, { changed }] of this.indexes) {
       changed.add(key);
-      if (changed.size > CHANGES_MAX) this.indexes.delete(name);
+      if (changed.size > MAX_CHANGES) this.indexes.delete(name);
     }
   }
 
@@ -50,7 +50,7 @@ export class ValueIndexes {
     const index = this.indexes.get(name) ?? { keys: new Map(), values: new Map(), changed: new Set(this.entries.keys()) };
     this.indexes.delete(name);
     this.indexes.set(name, index);
-    if (this.indexes.size > INDEXES_MAX) deleteOldest(this.indexes);
+    if (this.indexes.size > MAX_INDEXES) deleteOldest(this.indexes);
     for (const key of index.changed) {
       const entry = this.entries.get(key);
       move(index, key, entry && valueIn(entry));

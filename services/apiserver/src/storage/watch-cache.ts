@@ -22,7 +22,7 @@ export interface Unreadable {
 export type Listener = (change: Change) => void;
 
 /** Default number of changes kept per resource for reconnecting clients. Older ones are read from etcd. */
-const HISTORY_MAX = 2_000;
+const MAX_HISTORY = 2_000;
 /** The history may exceed its limit by a tenth before it is trimmed, since trimming copies it. */
 const SLACK = 1.1;
 
@@ -48,11 +48,11 @@ export class WatchCache {
   private forgotten: number;
   /** The revision of the last change. A list at any later revision is equal to the cache. */
   lastRevision: number;
-  private readonly history_max: number;
+  private readonly maxHistory: number;
 
-  /** @param history_max how many changes are kept for clients that reconnect */
-  constructor(revision: number, history_max = HISTORY_MAX) {
-    this.history_max = history_max;
+  /** @param maxHistory how many changes are kept for clients that reconnect */
+  constructor(revision: number, maxHistory = MAX_HISTORY) {
+    this.maxHistory = maxHistory;
     this.forgotten = revision;
     this.lastRevision = revision;
   }
@@ -228,8 +228,8 @@ export class WatchCache {
     assert(change.revision >= this.lastRevision, "changes arrive in order");
     this.lastRevision = change.revision;
     this.history.push(change);
-    if (this.history.length >= this.history_max * SLACK) {
-      const dropped = this.history.length - this.history_max;
+    if (this.history.length >= this.maxHistory * SLACK) {
+      const dropped = this.history.length - this.maxHistory;
       this.forgotten = this.history[dropped - 1]!.revision;
       this.history = this.history.slice(dropped);
     }
@@ -265,12 +265,12 @@ export class WatchCache {
 }
 
 /** How many values the error of a list names. */
-const NAMED_MAX = 100;
+const MAX_NAMED = 100;
 
 /** Returns the error for values that can't be read. It names their keys, so that an administrator can find and delete them. */
 function corrupt(values: readonly [string, Unreadable][]): ApiError {
-  const named = values.slice(0, NAMED_MAX).map(([, { reason }]) => reason);
-  const more = values.length > NAMED_MAX ? [`and ${values.length - NAMED_MAX} more`] : [];
+  const named = values.slice(0, MAX_NAMED).map(([, { reason }]) => reason);
+  const more = values.length > MAX_NAMED ? [`and ${values.length - MAX_NAMED} more`] : [];
   return apiError("InternalError", `Internal error occurred: ${[...named, ...more].join("; ")}`);
 }
 

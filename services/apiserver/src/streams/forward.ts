@@ -24,7 +24,7 @@ export interface Destination {
 }
 
 /** Limit for the headers of another server's response. Clients have the same limit for their requests. */
-const HEADER_BYTES_MAX = 1024 * 1024;
+const MAX_HEADER_BYTES = 1024 * 1024;
 /** Headers that aren't forwarded, since the other server could use them to act as the client. */
 const CREDENTIALS = /^(authorization$|impersonate-|x-remote-)/;
 
@@ -97,7 +97,7 @@ function open(request: IncomingMessage, destination: Destination, headers: Incom
     path,
     headers: { ...headers, ...destination.headers },
     signal,
-    maxHeaderSize: HEADER_BYTES_MAX,
+    maxHeaderSize: MAX_HEADER_BYTES,
   };
   return scheme === "https" ? httpsRequest({ ...options, ...tls }) : httpRequest(options);
 }

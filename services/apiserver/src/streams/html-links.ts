@@ -34,7 +34,7 @@ const LINKS: Record<string, readonly string[]> = {
 /** The content of these elements is plain text, even if it looks like tags. */
 const RAW_TEXT = new Set(["script", "style", "textarea", "title"]);
 /** Limit for the text that is kept while waiting for the end of a tag. Longer tags are passed on unchanged. */
-const TAG_BYTES_MAX = 64 * 1024;
+const MAX_TAG_BYTES = 64 * 1024;
 
 const TAG = /<([a-zA-Z][^\s/>]*)((?:"[^"]*"|'[^']*'|[^>"'])*)>/y;
 const ATTRIBUTE = /([^\s=>"'/]+)(\s*=\s*)(?:"([^"]*)"|'([^']*)'|([^\s>"']+))/g;
@@ -92,7 +92,7 @@ export class HtmlLinks extends Transform {
       at = next;
       this.rawText = undefined;
       const end = this.markupEnd(text, at);
-      if (end === undefined && !all && text.length - at < TAG_BYTES_MAX) break;
+      if (end === undefined && !all && text.length - at < MAX_TAG_BYTES) break;
       out += end?.written ?? "<";
       at = end?.at ?? at + 1;
     }

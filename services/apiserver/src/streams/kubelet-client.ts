@@ -14,7 +14,7 @@ const DEFAULT_PORT = 10250;
 /** Idle connections are closed after this time. */
 const IDLE_MS = 90_000;
 /** Only this much of a kubelet's error message is read. */
-const ERROR_BYTES_MAX = 10_000;
+const MAX_ERROR_BYTES = 10_000;
 
 export interface KubeletConfig extends TlsFiles {
   addressTypes: string[];
@@ -126,9 +126,9 @@ export async function readText(backendResponse: IncomingMessage): Promise<string
   let text = "";
   for await (const chunk of backendResponse) {
     text += chunk;
-    if (text.length > ERROR_BYTES_MAX) break;
+    if (text.length > MAX_ERROR_BYTES) break;
   }
-  return text.slice(0, ERROR_BYTES_MAX).trim();
+  return text.slice(0, MAX_ERROR_BYTES).trim();
 }
 
 const portOf = (node: Node | undefined): number => node?.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT;

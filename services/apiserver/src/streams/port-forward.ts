@@ -16,9 +16,9 @@ const TUNNEL = "SPDY/3.1+portforward.k8s.io";
 const PROTOCOL = "portforward.k8s.io";
 
 /** As for exec. Clients send a message for each SPDY frame, which has at most 16 MiB. */
-const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
+const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 
-const tunnels = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: MESSAGE_BYTES_MAX, perMessageDeflate: false });
+const tunnels = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: MAX_MESSAGE_BYTES, perMessageDeflate: false });
 // The protocol's name contains a slash, which the WebSocket library fails to parse. So acceptTunnel removes the header from the request,
 // and this adds it to the response.
 tunnels.on("headers", (headers) => headers.push(`Sec-WebSocket-Protocol: ${TUNNEL}`));

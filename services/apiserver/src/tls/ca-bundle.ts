@@ -4,7 +4,7 @@ import type { DetailedPeerCertificate, SecureContextOptions, TLSSocket } from "n
 const BLOCK = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /** How many parsed bundles are kept. Each new connection needs them, and they change only if certificates are renewed. */
-const PARSED_MAX = 16;
+const MAX_PARSED = 16;
 const parsed = new Map<string, X509Certificate[]>();
 
 /** Returns the certificates of a PEM bundle. @throws Error if one of them can't be read */
@@ -12,7 +12,7 @@ export function certificatesOf(bundle: string): X509Certificate[] {
   let found = parsed.get(bundle);
   if (!found) {
     found = (bundle.match(BLOCK) ?? []).map((pem) => new X509Certificate(pem));
-    if (parsed.size >= PARSED_MAX) parsed.clear();
+    if (parsed.size >= MAX_PARSED) parsed.clear();
     parsed.set(bundle, found);
   }
   return found;

@@ -30,8 +30,8 @@ export function servingFiles(deps: BaseDeps, flags: ServingFlags, hosts: readonl
   if (missing.length === 0) return files;
   if (missing.length === 1) throw new FlagError(`error reading ${missing[0]}, certificate and key must be supplied as a pair`);
 
-  const env = { now_ms: deps.clock.now(), random: deps.random };
-  const suffix = `@${Math.floor(env.now_ms / 1000)}`;
+  const env = { nowMs: deps.clock.now(), random: deps.random };
+  const suffix = `@${Math.floor(env.nowMs / 1000)}`;
   const ca = createCa(`${hosts[0]}-ca${suffix}`, env);
   const altNames = [...new Set([...hosts, ...SERVICE_NAMES])];
   const pair = issue(ca, { subject: { commonName: `${hosts[0]}${suffix}` }, altNames, usages: ["server"] }, env);

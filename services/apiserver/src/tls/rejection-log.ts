@@ -8,15 +8,15 @@ const INTERVAL_MS = 10_000;
  * The reasons are OpenSSL's few error codes, such as "CERT_HAS_EXPIRED".
  */
 export function rejectionLog(clock: Clock, log: Logger): (reason: string) => void {
-  const logged = new Map<string, { at_ms: number; suppressed: number }>();
+  const logged = new Map<string, { atMs: number; suppressed: number }>();
   return (reason) => {
-    const now_ms = clock.monotonic();
+    const nowMs = clock.monotonic();
     const last = logged.get(reason);
-    if (last && now_ms - last.at_ms < INTERVAL_MS) {
+    if (last && nowMs - last.atMs < INTERVAL_MS) {
       last.suppressed++;
       return;
     }
-    logged.set(reason, { at_ms: now_ms, suppressed: 0 });
+    logged.set(reason, { atMs: nowMs, suppressed: 0 });
     const error = `failed to verify its certificate: ${reason}`;
     log.warn("unable to authenticate a client", last?.suppressed ? { error, suppressed: last.suppressed } : { error });
   };

@@ -6,39 +6,39 @@ import { silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { UsageCollector } from "./collector.ts";
 
-/** A kubelet that responds after `kubelet.delay_ms`, reporting the call number as its memory usage. */
+/** A kubelet that responds after `kubelet.delayMs`, reporting the call number as its memory usage. */
 function setUp() {
   const clock = new FakeClock();
-  const kubelet = { delay_ms: 0, calls: 0 };
+  const kubelet = { delayMs: 0, calls: 0 };
   const request = async (): Promise<IncomingMessage> => {
     const workingSetBytes = ++kubelet.calls;
-    await new Promise<void>((resolve) => clock.setTimeout(resolve, kubelet.delay_ms));
+    await new Promise<void>((resolve) => clock.setTimeout(resolve, kubelet.delayMs));
     const text = JSON.stringify({ node: { memory: { workingSetBytes } }, pods: [] });
     return Object.assign(Readable.from([Buffer.from(text)]), { statusCode: 200 }) as unknown as IncomingMessage;
   };
   const collector = new UsageCollector(clock, silentLogger, { request });
   /** Streams need event loop iterations, which the fake clock doesn't provide. */
-  const advance = async (time_ms: number) => {
-    await clock.advanceAsync(time_ms);
+  const advance = async (timeMs: number) => {
+    await clock.advanceAsync(timeMs);
     for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve));
   };
   /** Reads the usage while the clock advances. Returns which scrape was used, and how long the read took. */
   const read = async () => {
-    const started_ms = clock.monotonic();
-    let took_ms: number | undefined;
+    const startedMs = clock.monotonic();
+    let tookMs: number | undefined;
     const reading = collector.read(["a"]).then((usage) => {
-      took_ms = clock.monotonic() - started_ms;
+      tookMs = clock.monotonic() - startedMs;
       return usage.get("a")?.summary.node.memory?.workingSetBytes;
     });
-    for (await advance(0); took_ms === undefined; ) await advance(500);
-    return [await reading, took_ms];
+    for (await advance(0); tookMs === undefined; ) await advance(500);
+    return [await reading, tookMs];
   };
   return { advance, kubelet, read };
 }
 
 test("the response of a slow kubelet is kept for the next request", async () => {
   const { advance, kubelet, read } = setUp();
-  kubelet.delay_ms = 12_000;
+  kubelet.delayMs = 12_000;
   assert.deepEqual(await read(), [undefined, 5_000]);
   await advance(10_000);
   assert.deepEqual([await read(), kubelet.calls], [[1, 1_000], 2]);
@@ -53,7 +53,7 @@ test("requests within five seconds share a scrape, and stale results aren't serv
   assert.equal((await read())[0], 1);
   await advance(1_000);
   assert.equal((await read())[0], 2);
-  kubelet.delay_ms = 200_000;
+  kubelet.delayMs = 200_000;
   await advance(100_000);
   assert.equal((await read())[0], 2, "the host is busy");
   await advance(20_000);

@@ -19,15 +19,15 @@ const PATH = "/stats/summary?only_cpu_and_memory=true";
 
 /** The measurements of one node's kubelet. */
 export interface Usage {
-  readonly at_ms: number;
+  readonly atMs: number;
   readonly summary: Summary;
 }
 
 interface NodeState {
-  scraped_ms: number;
+  scrapedMs: number;
   /** The scrape in flight, if any. */
   inFlight: Promise<void> | undefined;
-  last: { received_ms: number; usage: Usage } | undefined;
+  last: { receivedMs: number; usage: Usage } | undefined;
 }
 
 /** Scrapes CPU and memory usage from kubelets. At most one scrape per kubelet is in flight, which all requests share. */
@@ -51,11 +51,11 @@ export class UsageCollector {
   }
 
   private async of(node: string): Promise<Usage | undefined> {
-    const state: NodeState = this.known.get(node) ?? { scraped_ms: Number.NEGATIVE_INFINITY, inFlight: undefined, last: undefined };
+    const state: NodeState = this.known.get(node) ?? { scrapedMs: Number.NEGATIVE_INFINITY, inFlight: undefined, last: undefined };
     this.known.set(node, state);
     const now = this.clock.monotonic();
-    if (!state.inFlight && now - state.scraped_ms >= FRESH_MS) {
-      state.scraped_ms = now;
+    if (!state.inFlight && now - state.scrapedMs >= FRESH_MS) {
+      state.scrapedMs = now;
       state.inFlight = this.scrape(node, state).finally(() => {
         state.inFlight = undefined;
       });
@@ -67,8 +67,8 @@ export class UsageCollector {
   private evictStale(): void {
     const now = this.clock.monotonic();
     for (const [node, state] of this.known) {
-      if (state.last && now - state.last.received_ms >= RESULT_TTL_MS) state.last = undefined;
-      if (!state.inFlight && !state.last && now - state.scraped_ms >= FRESH_MS) this.known.delete(node);
+      if (state.last && now - state.last.receivedMs >= RESULT_TTL_MS) state.last = undefined;
+      if (!state.inFlight && !state.last && now - state.scrapedMs >= FRESH_MS) this.known.delete(node);
     }
   }
 
@@ -80,8 +80,8 @@ export class UsageCollector {
       if (response.statusCode !== 200) throw new Error(`the kubelet returned ${response.statusCode}: ${await readText(response)}`);
       const chunks: Buffer[] = [];
       for await (const chunk of response) chunks.push(chunk);
-      const usage = { at_ms: this.clock.now(), summary: readJson<Summary>(Buffer.concat(chunks).toString()) };
-      state.last = { received_ms: this.clock.monotonic(), usage };
+      const usage = { atMs: this.clock.now(), summary: readJson<Summary>(Buffer.concat(chunks).toString()) };
+      state.last = { receivedMs: this.clock.monotonic(), usage };
     } catch (error) {
       this.log.warn("failed to scrape kubelet", { node, error: (error as Error).message });
     } finally {

@@ -10,11 +10,11 @@ const resources = ({ cpu, memory }: Omit<ContainerUsage, "name">): Record<string
   memory: `${Math.floor((memory?.workingSetBytes ?? 0) / 1024)}Ki`,
 });
 
-const toTimestamp = (time_ms: number): string => new Date(Math.floor(time_ms / 1000) * 1000).toISOString().replace(".000Z", "Z");
+const toTimestamp = (timeMs: number): string => new Date(Math.floor(timeMs / 1000) * 1000).toISOString().replace(".000Z", "Z");
 
-function measured(object: Node | Pod, { at_ms }: Usage) {
+function measured(object: Node | Pod, { atMs }: Usage) {
   const { name, namespace, labels } = object.metadata;
-  const timestamp = toTimestamp(at_ms);
+  const timestamp = toTimestamp(atMs);
   return {
     apiVersion: API_VERSION,
     metadata: { name, ...(namespace ? { namespace } : {}), creationTimestamp: timestamp, ...(labels ? { labels } : {}) },

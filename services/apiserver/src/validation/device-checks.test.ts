@@ -29,7 +29,7 @@ function rejection(where: string, exactly: object, requests = 1): string {
   };
   applyDefaults(definition, object);
   try {
-    beforeCreate(definition, object, { now_ms: 0, newUid: () => "u", randomSuffix: () => "x", namespace: where });
+    beforeCreate(definition, object, { nowMs: 0, newUid: () => "u", randomSuffix: () => "x", namespace: where });
     return "";
   } catch (error) {
     return (error as Error).message.replace(/^.*is invalid: /, "");

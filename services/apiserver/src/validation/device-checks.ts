@@ -25,9 +25,9 @@ const ADMIN_ACCESS = "resource.kubernetes.io/admin-access";
 /** Upstream checks these fields before the selectors beside them, and all others after them. */
 const BEFORE_SELECTORS = ["metadata", "name", "deviceClassName"];
 /** Each selector searches the errors so far, and a claim may have thousands of selectors. With this many errors, the rest is skipped. */
-const ERRORS_MAX = 100;
+const MAX_ERRORS = 100;
 /** The scheduler runs a selector for every device, so its estimated cost is limited. */
-const COST_MAX = 1_000_000;
+const MAX_COST = 1_000_000;
 
 export interface DeviceDeps {
   namespaceOf(name: string): Namespace | undefined;
@@ -111,11 +111,11 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
     if (!cel) return;
     const { expression = "" } = cel;
     const at = `${field}[${index}].cel.expression`;
-    if (errors.list.length >= ERRORS_MAX || errors.list.some((error) => coversField(error, at))) return;
+    if (errors.list.length >= MAX_ERRORS || errors.list.some((error) => coversField(error, at))) return;
     const compiled = compileDeviceSelector(expression);
     const found = new FieldErrors();
     if ("error" in compiled) reportProblem(compiled, at, found);
-    else if (deviceSelectorCost(expression) > COST_MAX) found.forbidden(at, "too complex, exceeds cost limit");
+    else if (deviceSelectorCost(expression) > MAX_COST) found.forbidden(at, "too complex, exceeds cost limit");
     else return;
     errors.insert(found, (error) => isLater(error, at));
   });

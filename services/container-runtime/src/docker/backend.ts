@@ -135,7 +135,7 @@ function containerCalls({ context, containers }: BackendDeps) {
     ownsContainer: (id) => exists(containers.inspect(id)),
     createContainer: (sandboxId, container, sandbox) => lists.afterCreation("container", containers.create(sandboxId, container, sandbox)),
     startContainer: (id) => lists.afterChange("container", id, containers.start(id)),
-    stopContainer: (id, timeout_s) => lists.afterChange("container", id, containers.stop(id, timeout_s)),
+    stopContainer: (id, timeoutSeconds) => lists.afterChange("container", id, containers.stop(id, timeoutSeconds)),
     removeContainer: (id) => lists.afterChange("container", id, containers.remove(id)),
     listContainers: (filter) => containers.list(filter),
     containerStatus: (id, verbose) => containers.status(id, verbose),
@@ -160,7 +160,7 @@ function containerCalls({ context, containers }: BackendDeps) {
 
 function streamCalls({ context, sandboxes, containers }: BackendDeps) {
   return {
-    execSync: (id, command, timeout_s) => execSync(context, id, command, timeout_s),
+    execSync: (id, command, timeoutSeconds) => execSync(context, id, command, timeoutSeconds),
     exec: (id, options) => execSession(context, id, options),
     async attach(id, options) {
       const { Config } = await containers.inspect(id);

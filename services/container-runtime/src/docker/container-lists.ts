@@ -31,7 +31,7 @@ export class ContainerLists {
   private readonly docker: Docker;
   private readonly clock: Clock;
   private readonly labels: Record<string, string>;
-  private readonly cache = new Map<Kind, { found: ContainerInfo[]; at_ms: number }>();
+  private readonly cache = new Map<Kind, { found: ContainerInfo[]; atMs: number }>();
   /** The dirty containers, with the sequence number of their latest change. */
   private readonly dirty = { sandbox: new Map<string, number>(), container: new Map<string, number>() };
   /** The in-flight request of each kind. Requests are serialized, so that a stale response can't replace a newer one. */
@@ -55,7 +55,7 @@ export class ContainerLists {
   async get(kind: Kind): Promise<ContainerInfo[]> {
     while (this.inFlight.has(kind)) await this.inFlight.get(kind)?.catch(() => {}); // its own caller gets the error
     const cached = this.cache.get(kind);
-    const isFresh = cached && this.clock.monotonic() - cached.at_ms < CACHE_TTL_MS;
+    const isFresh = cached && this.clock.monotonic() - cached.atMs < CACHE_TTL_MS;
     if (isFresh && this.dirty[kind].size === 0) return cached.found;
     const request = (isFresh ? this.update(kind, cached) : this.listAll(kind)).finally(() => this.inFlight.delete(kind));
     this.inFlight.set(kind, request);
@@ -65,23 +65,23 @@ export class ContainerLists {
   private async listAll(kind: Kind): Promise<ContainerInfo[]> {
     if (!this.events) void this.listen();
     const { changes, events } = this;
-    const at_ms = this.clock.monotonic();
+    const atMs = this.clock.monotonic();
     const found = await this.query(kind);
     this.clearDirty(kind, changes);
     // If the event stream wasn't open or has closed meanwhile, changes may have been missed.
     const isComplete = events && events !== "opening" && events === this.events && this.lastUnknownChange <= changes;
-    if (isComplete) this.cache.set(kind, { found, at_ms });
+    if (isComplete) this.cache.set(kind, { found, atMs });
     return found;
   }
 
   /** Queries only the dirty containers. Those missing from the response have been removed. */
-  private async update(kind: Kind, cached: { found: ContainerInfo[]; at_ms: number }): Promise<ContainerInfo[]> {
+  private async update(kind: Kind, cached: { found: ContainerInfo[]; atMs: number }): Promise<ContainerInfo[]> {
     const { changes } = this;
     const ids = new Set(this.dirty[kind].keys());
     const response = await this.query(kind, [...ids]);
     const found = [...response, ...cached.found.filter(({ Id }) => !ids.has(Id))];
     if (this.cache.get(kind) === cached) {
-      this.cache.set(kind, { found, at_ms: cached.at_ms });
+      this.cache.set(kind, { found, atMs: cached.atMs });
       this.clearDirty(kind, changes);
     }
     return found;

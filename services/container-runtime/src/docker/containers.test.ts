@@ -16,7 +16,7 @@ import { Sandboxes } from "./sandboxes.ts";
 const NODE = { "flotilla.cri.root": "/node1" };
 const OTHER_NODE = { "flotilla.cri.root": "/node2" };
 const SANDBOX = "5".repeat(64);
-const CONFIG = { metadata: {}, labels: {}, created_ms: 0 } as never;
+const CONFIG = { metadata: {}, labels: {}, createdMs: 0 } as never;
 const settled = () => new Promise(setImmediate);
 
 /** A fake daemon whose containers have all exited with code 137. It records the calls that would change them. */

@@ -32,7 +32,7 @@ const KILLED_EXIT_CODE = 137;
 /** How long to wait for an OOM event that follows a container's exit. */
 const OOM_EVENT_WAIT_MS = 300;
 /** How many killed containers are remembered. Forgetting one only costs another wait for an OOM event. */
-const KILLED_MAX = 1_000;
+const MAX_KILLED = 1_000;
 
 /** Manages this runtime's Docker containers. Docker stores all their state, so it survives a runtime restart. */
 export class Containers {
@@ -120,11 +120,11 @@ export class Containers {
     });
   }
 
-  async stop(id: string, timeout_s: number): Promise<void> {
+  async stop(id: string, timeoutSeconds: number): Promise<void> {
     if (!(await this.inspect(id).catch(undefinedIfNotFound))) return;
     this.markKilled(id);
     // A timeout of 0 means "kill at once", both in Docker and in CRI.
-    await daemon("failed to stop the container", ignoreStatuses(this.inDocker(id).stop({ t: timeout_s })));
+    await daemon("failed to stop the container", ignoreStatuses(this.inDocker(id).stop({ t: timeoutSeconds })));
   }
 
   /** @param id must come from `list`, which only has this node's containers */
@@ -136,7 +136,7 @@ export class Containers {
   private markKilled(id: string): void {
     this.killed.add(id);
     // Bounds the set: an entry added after its container was removed is never deleted.
-    if (this.killed.size > KILLED_MAX) deleteOldest(this.killed);
+    if (this.killed.size > MAX_KILLED) deleteOldest(this.killed);
   }
 
   async remove(id: string): Promise<void> {
@@ -203,13 +203,13 @@ export class Containers {
 function buildContainerData(
   config: ContainerConfig & Pick<ContainerData, "metadata">,
   sandbox: PodSandboxConfig,
-  created_ms: number,
+  createdMs: number,
 ): ContainerData {
   return {
     metadata: config.metadata,
     labels: config.labels,
     annotations: config.annotations,
-    created_ms,
+    createdMs,
     image: config.image?.userSpecifiedImage || config.image?.image || "",
     logPath: config.logPath && sandbox.logDirectory ? join(sandbox.logDirectory, config.logPath) : "",
     tty: config.tty,
@@ -227,7 +227,7 @@ function fromList(c: ContainerInfo): Container {
     image: { image: data.image, annotations: {}, userSpecifiedImage: data.image, runtimeHandler: "docker" },
     imageRef: c.ImageID,
     state: criState(c.State),
-    createdAt: nanos(data.created_ms),
+    createdAt: nanos(data.createdMs),
     labels: data.labels,
     annotations: data.annotations,
   };
@@ -247,15 +247,15 @@ function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus 
   const exited = state === ContainerState.CONTAINER_EXITED;
   // Docker reports a container that failed to start as "created" with an error, but the kubelet expects "exited".
   const failed = state === ContainerState.CONTAINER_CREATED && c.State.ExitCode !== 0;
-  const finished_ms = Date.parse(c.State.FinishedAt);
-  const started_ms = Date.parse(c.State.StartedAt); // for a very short-lived container, Docker may report a start time after the finish time
+  const finishedMs = Date.parse(c.State.FinishedAt);
+  const startedMs = Date.parse(c.State.StartedAt); // for a very short-lived container, Docker may report a start time after the finish time
   return {
     id: c.Id,
     metadata: data.metadata,
     state: failed ? ContainerState.CONTAINER_EXITED : state,
-    createdAt: nanos(data.created_ms),
-    startedAt: nanos(exited ? Math.min(started_ms, finished_ms) : started_ms),
-    finishedAt: nanos(failed ? data.created_ms : finished_ms),
+    createdAt: nanos(data.createdMs),
+    startedAt: nanos(exited ? Math.min(startedMs, finishedMs) : startedMs),
+    finishedAt: nanos(failed ? data.createdMs : finishedMs),
     exitCode: c.State.ExitCode,
     image: { image: data.image, annotations: {}, userSpecifiedImage: data.image, runtimeHandler: "docker" },
     imageRef: c.Image,

@@ -9,15 +9,15 @@ import type { DockerContext } from "./context.ts";
 
 /** The TTL of the name-to-ID cache. Starting a pod needs the ID twice within this time. */
 const NAME_TTL_MS = 2000;
-const NAMES_MAX = 1000;
+const MAX_NAMES = 1000;
 
 export function createImages(context: DockerContext) {
   const { docker } = context;
-  const ids = new Map<string, { id: string; until_ms: number }>();
+  const ids = new Map<string, { id: string; untilMs: number }>();
 
   const remember = (name: string, id: string) => {
-    if (ids.size >= NAMES_MAX) ids.clear();
-    ids.set(name, { id, until_ms: context.clock.monotonic() + NAME_TTL_MS });
+    if (ids.size >= MAX_NAMES) ids.clear();
+    ids.set(name, { id, untilMs: context.clock.monotonic() + NAME_TTL_MS });
   };
 
   const inspect = async (name: string): Promise<ImageInspectInfo | undefined> => {
@@ -36,7 +36,7 @@ export function createImages(context: DockerContext) {
     /** Returns the id of an image by its name or id, or undefined if the daemon doesn't have it. */
     async idOf(name: string): Promise<string | undefined> {
       const known = ids.get(name);
-      if (known && known.until_ms > context.clock.monotonic()) return known.id;
+      if (known && known.untilMs > context.clock.monotonic()) return known.id;
       return (await inspect(name))?.Id;
     },
 

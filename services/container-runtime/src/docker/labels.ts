@@ -10,7 +10,7 @@ export interface SandboxData {
   metadata: PodSandboxMetadata;
   labels: Record<string, string>;
   annotations: Record<string, string>;
-  created_ms: number;
+  createdMs: number;
   hostNetwork: boolean;
   namespaces: { network: number; pid: number; ipc: number };
 }
@@ -19,7 +19,7 @@ export interface ContainerData {
   metadata: ContainerMetadata;
   labels: Record<string, string>;
   annotations: Record<string, string>;
-  created_ms: number;
+  createdMs: number;
   image: string;
   logPath: string;
   tty: boolean;

@@ -50,7 +50,7 @@ export class Sandboxes {
       annotations,
       hostNetwork,
       namespaces,
-      created_ms: this.context.clock.now(),
+      createdMs: this.context.clock.now(),
     });
     this.unfinished.add(id);
     try {
@@ -221,7 +221,7 @@ function toPodSandbox(id: string, data: SandboxData, running: boolean): PodSandb
     id,
     metadata: data.metadata,
     state: running ? PodSandboxState.SANDBOX_READY : PodSandboxState.SANDBOX_NOTREADY,
-    createdAt: nanos(data.created_ms),
+    createdAt: nanos(data.createdMs),
     labels: data.labels,
     annotations: data.annotations,
     runtimeHandler: "docker",

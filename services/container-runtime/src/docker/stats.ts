@@ -18,8 +18,8 @@ export async function statsOf(
   const timestamp = nanos(context.clock.now());
   return {
     attributes: { id: container.id, metadata: container.metadata, labels: container.labels, annotations: container.annotations },
-    cpu: { timestamp, usageCoreNanoSeconds: { value: usage.cpu_ns } },
-    memory: { timestamp, workingSetBytes: { value: usage.memory_bytes } },
+    cpu: { timestamp, usageCoreNanoSeconds: { value: usage.cpuNs } },
+    memory: { timestamp, workingSetBytes: { value: usage.memoryBytes } },
     writableLayer: { timestamp, fsId: { mountpoint: context.dockerRootDir }, usedBytes: { value: 0 }, inodesUsed: { value: 0 } },
   };
 }
@@ -34,7 +34,7 @@ export async function layerSize(context: DockerContext, id: string): Promise<num
   return found.SizeRw ?? 0;
 }
 
-async function usageFromDaemon(context: DockerContext, id: string): Promise<{ cpu_ns: number; memory_bytes: number }> {
+async function usageFromDaemon(context: DockerContext, id: string): Promise<{ cpuNs: number; memoryBytes: number }> {
   const query = { stream: false, "one-shot": true } as { stream: false }; // the types don't have the option one-shot of API 1.41
   const stats: DockerStats = await context.docker
     .getContainer(id)
@@ -46,5 +46,5 @@ async function usageFromDaemon(context: DockerContext, id: string): Promise<{ cp
     });
   const memory = stats.memory_stats;
   const inactive = memory?.stats?.total_inactive_file ?? memory?.stats?.inactive_file ?? 0;
-  return { cpu_ns: stats.cpu_stats?.cpu_usage?.total_usage ?? 0, memory_bytes: Math.max(0, (memory?.usage ?? 0) - inactive) };
+  return { cpuNs: stats.cpu_stats?.cpu_usage?.total_usage ?? 0, memoryBytes: Math.max(0, (memory?.usage ?? 0) - inactive) };
 }

@@ -8,7 +8,7 @@ import type Docker from "dockerode";
 import { daemon, statusOf } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
-const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 const HEADER_BYTES = 8;
 
 /**
@@ -117,7 +117,7 @@ export async function execSession(context: DockerContext, id: string, options: S
   };
 }
 
-export async function execSync(context: DockerContext, id: string, command: string[], timeout_s: number): Promise<ExecSyncResponse> {
+export async function execSync(context: DockerContext, id: string, command: string[], timeoutSeconds: number): Promise<ExecSyncResponse> {
   const options = { stdin: false, stdout: true, stderr: true, tty: false };
   let timedOut = false;
   let end = () => {};
@@ -126,7 +126,7 @@ export async function execSync(context: DockerContext, id: string, command: stri
     end();
   };
   // A busy daemon may take longer than this just to start the command, which is then killed immediately.
-  const timer = timeout_s > 0 ? context.clock.setTimeout(expire, timeout_s * 1000) : undefined;
+  const timer = timeoutSeconds > 0 ? context.clock.setTimeout(expire, timeoutSeconds * 1000) : undefined;
   const { exec, source } = await startExec(context, id, command, options).catch((error) => {
     timer?.cancel();
     throw error;
@@ -140,7 +140,7 @@ export async function execSync(context: DockerContext, id: string, command: stri
   if (timedOut) end();
   await ended(source);
   timer?.cancel();
-  if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeout_s);
+  if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeoutSeconds);
   const [out, err] = await Promise.all(collected);
   return { stdout: out, stderr: err, exitCode: (await exec.inspect()).ExitCode ?? 0 };
 }
@@ -149,7 +149,7 @@ async function collect(source: PassThrough | undefined): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of source ?? []) {
-    if (size < OUTPUT_BYTES_MAX) chunks.push((chunk as Buffer).subarray(0, OUTPUT_BYTES_MAX - size));
+    if (size < MAX_OUTPUT_BYTES) chunks.push((chunk as Buffer).subarray(0, MAX_OUTPUT_BYTES - size));
     size += (chunk as Buffer).length;
   }
   return Buffer.concat(chunks);

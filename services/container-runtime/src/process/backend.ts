@@ -123,7 +123,7 @@ function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
     id: s.id,
     metadata: s.config.metadata,
     state: sandboxes.state(s),
-    createdAt: nanos(s.created_ms),
+    createdAt: nanos(s.createdMs),
     labels: s.config.labels,
     annotations: s.config.annotations,
     runtimeHandler: "process",
@@ -173,7 +173,7 @@ function containerCalls({ context, containers }: BackendDeps) {
     ownsContainer: async (id) => findContainer(context, id) !== undefined,
     createContainer: (sandboxId, container, sandbox) => containers.create(sandboxId, container, sandbox),
     startContainer: (id) => containers.start(id),
-    stopContainer: (id, timeout_s) => containers.stop(id, timeout_s),
+    stopContainer: (id, timeoutSeconds) => containers.stop(id, timeoutSeconds),
     removeContainer: (id) => containers.remove(id),
     listContainers: async (filter) =>
       [...context.containers.values()]
@@ -215,7 +215,7 @@ function statsCalls({ context, containers }: BackendDeps) {
 
 function streamCalls({ context, containers }: BackendDeps) {
   return {
-    execSync: (id, command, timeout_s) => execSync(context, containers, id, command, timeout_s),
+    execSync: (id, command, timeoutSeconds) => execSync(context, containers, id, command, timeoutSeconds),
     exec: (id, options) => execSession(context, containers, id, options),
     attach: (id, options) => attachSession(context, containers, id, options),
     async dial(id, port) {
@@ -256,7 +256,7 @@ function toContainer(record: ContainerRecord): Container {
     image: record.config.image,
     imageRef: record.image.repoDigest || record.image.id,
     state: criState(record),
-    createdAt: nanos(record.created_ms),
+    createdAt: nanos(record.createdMs),
     labels: record.config.labels,
     annotations: record.config.annotations,
   };
@@ -274,8 +274,8 @@ function toStatus(record: ContainerRecord): ContainerStatus {
     labels,
     annotations,
     image: image && { ...image, image: record.image.name },
-    startedAt: phase.kind === "created" ? "0" : nanos(phase.started_ms),
-    finishedAt: phase.kind === "exited" ? nanos(phase.finished_ms) : "0",
+    startedAt: phase.kind === "created" ? "0" : nanos(phase.startedMs),
+    finishedAt: phase.kind === "exited" ? nanos(phase.finishedMs) : "0",
     exitCode: phase.kind === "exited" ? phase.exit_code : 0,
     reason: phase.kind === "exited" ? phase.reason : "",
     message: phase.kind === "exited" ? phase.message : "",

@@ -15,7 +15,7 @@ import { BUNDLE, DEVICES, type SharedNamespace } from "./spec/input.ts";
 import type { Spec } from "./spec/types.ts";
 
 /** The writable layer over the node's own file system is in memory, since the state directory is part of the lower layer. */
-const UPPER_BYTES_MAX = 512 * 1024 * 1024;
+const MAX_UPPER_BYTES = 512 * 1024 * 1024;
 const CGROUPS = "/sys/fs/cgroup";
 
 export interface BundlePlan {
@@ -136,7 +136,7 @@ function mountRoot({ dir, tree, overlay, overlays, directories, volumes, ids }: 
   const rootfs = mountPoint(join(bundle, BUNDLE.rootfs), false);
   if (overlay) {
     const layer = mountPoint(`${dir}/layer`, false);
-    if (isNodeRootfs(tree)) mount("tmpfs", layer, "tmpfs", 0, `mode=755,size=${UPPER_BYTES_MAX}`);
+    if (isNodeRootfs(tree)) mount("tmpfs", layer, "tmpfs", 0, `mode=755,size=${MAX_UPPER_BYTES}`);
     const writable = { upper: mountPoint(`${layer}/upper`, false), work: mountPoint(`${layer}/work`, false) };
     chmodSync(writable.upper, 0o755);
     if (ids) chownSync(writable.upper, ids.first, ids.first);

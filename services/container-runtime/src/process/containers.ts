@@ -76,7 +76,7 @@ export class Containers {
       image,
       volumeImages,
       logPath: config.logPath && logDir ? `${logDir}/${config.logPath}` : "",
-      created_ms: context.clock.now(),
+      createdMs: context.clock.now(),
       phase: { kind: "created" },
       cgroups: context.cgroups.create(id, config.linux?.resources, sandbox.cgroups),
     };
@@ -91,7 +91,7 @@ export class Containers {
     const { context, logs, exits } = this;
     const record = requireContainer(context, id);
     if (record.phase.kind !== "created") throw criErrors.wrongState(id, record.phase.kind, "created");
-    const started_ms = context.clock.now();
+    const startedMs = context.clock.now();
     let started: ContainerProcesses | undefined;
     try {
       started = await startProcesses(context, record, {
@@ -100,12 +100,12 @@ export class Containers {
           if (exits.refresh(record).phase.kind === "running") exits.watchOrphan(record);
         },
       });
-      record.phase = { kind: "running", ...started, started_ms };
+      record.phase = { kind: "running", ...started, startedMs };
       context.containerStore.save(record);
     } catch (error) {
       // An unsaved container would be unknown after a runtime restart, and would run alongside its replacement.
       for (const id of [started?.main, started?.crun, started?.wrapper]) signal(id, "SIGKILL");
-      exits.notStarted(record, started_ms, (error as Error).message);
+      exits.notStarted(record, startedMs, (error as Error).message);
       throw error;
     }
     // This creates the log, so that a container that never prints has an empty one.
@@ -115,14 +115,14 @@ export class Containers {
     if (record.config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.NODE && started.crun) exits.watchOrphan(record);
   }
 
-  async stop(id: string, timeout_s: number): Promise<void> {
+  async stop(id: string, timeoutSeconds: number): Promise<void> {
     const record = findContainer(this.context, id);
     if (!record) return;
     const { phase } = this.refresh(record);
     if (phase.kind !== "running") return;
-    if (timeout_s > 0) {
+    if (timeoutSeconds > 0) {
       signal(phase.main, stopSignalOf(record.image));
-      if (await this.exits.wait(record, timeout_s * 1000)) return;
+      if (await this.exits.wait(record, timeoutSeconds * 1000)) return;
     }
     await this.exits.kill(record);
   }

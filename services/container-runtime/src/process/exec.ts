@@ -22,7 +22,7 @@ import { killRelay, resizeRelay, startRelay } from "./terminal.ts";
 import { idRangeOf, toNodeId } from "./user-namespace.ts";
 
 /** The most that ExecSync returns of each stream. Other runtimes have the same limit. */
-const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 const KILL_GROUP_MS = 500;
 /** How long the output of a terminal is still copied after its command has exited, if other processes keep it open. */
 const LAST_OUTPUT_MS = 2000;
@@ -186,7 +186,7 @@ export async function execSync(
   containers: Containers,
   id: string,
   command: string[],
-  timeout_s: number,
+  timeoutSeconds: number,
 ): Promise<ExecSyncResponse> {
   const { streams, done, kill } = await startCommand(context, containers, id, command, { stdout: true, stderr: true });
   let timedOut = false;
@@ -194,12 +194,12 @@ export async function execSync(
     timedOut = true;
     kill();
   };
-  const timer = timeout_s > 0 ? context.clock.setTimeout(expire, timeout_s * 1000) : undefined;
+  const timer = timeoutSeconds > 0 ? context.clock.setTimeout(expire, timeoutSeconds * 1000) : undefined;
   const stdout = bounded(streams.stdout);
   const stderr = bounded(streams.stderr);
   try {
     const code = await done;
-    if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeout_s);
+    if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeoutSeconds);
     return { stdout: Buffer.concat(stdout), stderr: Buffer.concat(stderr), exitCode: code };
   } finally {
     timer?.cancel();
@@ -210,7 +210,7 @@ function bounded(stream: NodeJS.ReadableStream | undefined): Buffer[] {
   const chunks: Buffer[] = [];
   let size = 0;
   stream?.on("data", (chunk: Buffer) => {
-    if (size < OUTPUT_BYTES_MAX) chunks.push(chunk.subarray(0, OUTPUT_BYTES_MAX - size));
+    if (size < MAX_OUTPUT_BYTES) chunks.push(chunk.subarray(0, MAX_OUTPUT_BYTES - size));
     size += chunk.length;
   });
   return chunks;

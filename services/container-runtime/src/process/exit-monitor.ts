@@ -17,7 +17,7 @@ const KILL_GRACE_MS = 2000;
 const LAST_OUTPUT_MS = 5000;
 const KILL_TIMEOUT_MS = 10_000;
 /** The maximum number of attempts to remove a container's cgroups, `STOP_POLL_MS` apart. */
-const REMOVE_ATTEMPTS_MAX = 500;
+const MAX_REMOVE_ATTEMPTS = 500;
 
 /**
  * Detects container exits and kills containers. A container only becomes "exited" after its log is complete. If the log can't be written,
@@ -54,14 +54,14 @@ export class ExitMonitor {
       }
       return record;
     }
-    if (exit && isAlive(phase.relay) && this.context.clock.now() - exit.at_ms < LAST_OUTPUT_MS) {
+    if (exit && isAlive(phase.relay) && this.context.clock.now() - exit.atMs < LAST_OUTPUT_MS) {
       // The relay copies the terminal's last output, and exits when no process has the terminal open any more.
       this.killLeftovers(record);
       return record;
     }
     signal(phase.main, "SIGKILL"); // it outlives a crun that was killed
     killRelay(phase.relay);
-    this.finish(record, phase.started_ms, exit);
+    this.finish(record, phase.startedMs, exit);
     return record;
   }
 
@@ -70,10 +70,10 @@ export class ExitMonitor {
     this.context.orphans.watch(() => this.refresh(record).phase.kind !== "running");
   }
 
-  /** Waits until a container has exited. Returns false if it is still running after `timeout_ms`. */
-  async wait(record: ContainerRecord, timeout_ms: number): Promise<boolean> {
+  /** Waits until a container has exited. Returns false if it is still running after `timeoutMs`. */
+  async wait(record: ContainerRecord, timeoutMs: number): Promise<boolean> {
     const { clock } = this.context;
-    const deadline = clock.monotonic() + timeout_ms;
+    const deadline = clock.monotonic() + timeoutMs;
     for (;;) {
       if (this.refresh(record).phase.kind !== "running") return true;
       if (clock.monotonic() >= deadline) return false;
@@ -91,13 +91,13 @@ export class ExitMonitor {
   }
 
   /** Records that a container's command could not be started, and removes what is left of the attempt. */
-  notStarted(record: ContainerRecord, started_ms: number, message: string): void {
+  notStarted(record: ContainerRecord, startedMs: number, message: string): void {
     this.killLeftovers(record);
     this.liftCpuLimit(record);
     closeStdin(record.id);
     this.logs.close(record.id);
-    const finished_ms = this.context.clock.now();
-    record.phase = { kind: "exited", started_ms, finished_ms, exit_code: NOT_STARTED, reason: "StartError", message };
+    const finishedMs = this.context.clock.now();
+    record.phase = { kind: "exited", startedMs, finishedMs, exit_code: NOT_STARTED, reason: "StartError", message };
     this.save(record);
   }
 
@@ -107,14 +107,14 @@ export class ExitMonitor {
    */
   async removeCgroups(record: ContainerRecord): Promise<void> {
     for (let tries = 0; !this.context.cgroups.remove(record.cgroups); tries++) {
-      if (tries === REMOVE_ATTEMPTS_MAX)
+      if (tries === MAX_REMOVE_ATTEMPTS)
         throw criErrors.failed(`failed to remove container "${record.id}"`, "there are still processes in its cgroup");
       this.killLeftovers(record);
       await sleep(this.context.clock, STOP_POLL_MS);
     }
   }
 
-  private finish(record: ContainerRecord, started_ms: number, exit: { code: number; at_ms: number } | undefined): void {
+  private finish(record: ContainerRecord, startedMs: number, exit: { code: number; atMs: number } | undefined): void {
     this.logs.follow(record, true);
     closeStdin(record.id);
     this.killLeftovers(record);
@@ -122,9 +122,9 @@ export class ExitMonitor {
     // The wrapper stops itself if the runtime was down when the container exited, so that its last output isn't lost.
     if (record.phase.kind === "running") signal(record.phase.wrapper, "SIGCONT");
     const exit_code = exit?.code ?? KILLED;
-    const finished_ms = exit?.at_ms ?? this.context.clock.now();
+    const finishedMs = exit?.atMs ?? this.context.clock.now();
     const reason = this.context.cgroups.outOfMemory(record.cgroups) ? "OOMKilled" : exitReason(exit_code);
-    record.phase = { kind: "exited", started_ms, finished_ms, exit_code, reason, message: "" };
+    record.phase = { kind: "exited", startedMs, finishedMs, exit_code, reason, message: "" };
     this.save(record);
     this.context.events.emit("stopped", record.id, record.sandboxId);
   }

@@ -73,7 +73,7 @@ export class ProcessImages {
     try {
       const deps = { ...this.deps, dial: untilAborted(this.dial, signal) };
       const pulled = await pullImage(this.store, deps, config, image, credentialsOf(auth));
-      this.deps.log.info("pulled image", { image: pulled.name, digest: pulled.repoDigest, bytes: pulled.size_bytes });
+      this.deps.log.info("pulled image", { image: pulled.name, digest: pulled.repoDigest, bytes: pulled.sizeBytes });
       return this.fromStore(pulled);
     } catch (error) {
       if (!(error instanceof ImageError)) throw criErrors.failed(`failed to pull and unpack image "${image}"`, (error as Error).message);
@@ -98,7 +98,7 @@ export class ProcessImages {
 
   async usage(): Promise<FilesystemUsage[]> {
     const fs = await statfs(this.imageDir).catch(undefinedIfMissing);
-    const used = (await this.list("")).reduce((sum, image) => sum + image.size_bytes, 0);
+    const used = (await this.list("")).reduce((sum, image) => sum + image.sizeBytes, 0);
     return [
       {
         timestamp: nanos(this.deps.clock.now()),
@@ -125,12 +125,12 @@ export class ProcessImages {
 
   private fromStore(image: PulledImage): StoredImage {
     const { entrypoint, cmd, env, workdir, user, stopSignal, volumes } = image.config;
-    const { name, id, repoDigest, size_bytes } = image;
+    const { name, id, repoDigest, sizeBytes } = image;
     return {
       name,
       id,
       repoDigest,
-      size_bytes,
+      sizeBytes,
       rootfs: "",
       layers: this.store.layersOf(image),
       entrypoint,
@@ -162,7 +162,7 @@ export function toCriImage(image: StoredImage): Image {
     id: image.id,
     repoTags: image.name.includes("@") ? [] : [image.name],
     repoDigests: image.repoDigest ? [image.repoDigest] : [],
-    size: image.size_bytes,
+    size: image.sizeBytes,
     uid: isNumber ? { value: Number(user) } : undefined,
     username: isNumber ? "" : user,
     spec: undefined,

@@ -7,7 +7,7 @@ const BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
 /** A container may write continuously. This delay lets the pipe fill up, so that it is drained in few large reads. */
 const WAIT_MS = 5;
 /** The maximum number of chunks in the final drain. A pipe holds at most a megabyte, unless a process of the container is still writing. */
-const CHUNKS_MAX = 16;
+const MAX_CHUNKS = 16;
 
 /** The path of the pipe whose contents are moved to the file `path`. */
 export const pipeOf = (path: string): string => `${path}.pipe`;
@@ -47,7 +47,7 @@ export class OutputPipe {
 
   private drain(): void {
     try {
-      for (let chunks = 0; chunks < CHUNKS_MAX; chunks++) {
+      for (let chunks = 0; chunks < MAX_CHUNKS; chunks++) {
         const size = readSync(this.fd, BUFFER);
         if (size === 0) return;
         this.append(BUFFER.subarray(0, size));

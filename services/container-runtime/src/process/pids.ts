@@ -3,11 +3,11 @@ import { unlessErrorCode } from "@flotilla/base";
 import { PROCESS_GONE_OR_FOREIGN, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
 /** Stands for a process that has exited before it could be identified. */
-const EXITED: ProcessId = { pid: 0, start_ticks: "" };
+const EXITED: ProcessId = { pid: 0, startTicks: "" };
 
 export function identify(pid: number | undefined): ProcessId {
   const stat = pid === undefined ? undefined : readStat(pid);
-  return stat ? { pid: stat.pid, start_ticks: stat.start_ticks } : EXITED;
+  return stat ? { pid: stat.pid, startTicks: stat.startTicks } : EXITED;
 }
 
 /** Returns the PIDs that a process has in this PID namespace and in the nested ones. */

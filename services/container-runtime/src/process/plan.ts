@@ -29,7 +29,7 @@ import { containerUser } from "./users.ts";
 /** Our kubelet lists the checked paths of a container's mounts here. */
 const CHECKED_PATHS = "flotilla.dev/checked-paths";
 /** Each volume is mounted synchronously, so a hostile image could block the runtime. */
-const IMAGE_VOLUMES_MAX = 256;
+const MAX_IMAGE_VOLUMES = 256;
 
 export interface ContainerPlan {
   /** The container's state directory, without symlinks. */
@@ -115,7 +115,7 @@ function declaredVolumes({ image, config }: ContainerRecord): string[] {
   const resolve = (path: string) => resolveIn(rootfsLayersOf(image), path);
   const taken = config.mounts.map(({ containerPath }) => resolve(containerPath));
   const { volumes = [] } = image;
-  if (volumes.length > IMAGE_VOLUMES_MAX) throw criErrors.invalid(`the image declares more than ${IMAGE_VOLUMES_MAX} volumes`);
+  if (volumes.length > MAX_IMAGE_VOLUMES) throw criErrors.invalid(`the image declares more than ${MAX_IMAGE_VOLUMES} volumes`);
   const paths = new Set(volumes.map(resolve));
   return [...paths].filter((path) => !taken.includes(path) && isInRootfs(path));
 }

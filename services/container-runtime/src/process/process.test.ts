@@ -90,10 +90,10 @@ test("the capabilities are Docker's defaults, without dropped ones, and with add
 
 test("a process is identified by its PID and start time", () => {
   const stat = parseStat("42 (a (b) c) S 1 42 42 0 -1 0 0 0 0 0 5 7 0 0 20 0 1 0 9876 1000 250 0")!;
-  assert.deepEqual([stat.pid, stat.state, stat.ppid, stat.cpu_ticks, stat.start_ticks, stat.rss_pages], [42, "S", 1, 12, "9876", 250]);
+  assert.deepEqual([stat.pid, stat.state, stat.ppid, stat.cpuTicks, stat.startTicks, stat.rssPages], [42, "S", 1, 12, "9876", 250]);
   const self = readStat(process.pid)!;
   assert.ok(isAlive(self));
-  assert.ok(!isAlive({ ...self, start_ticks: "1" }));
+  assert.ok(!isAlive({ ...self, startTicks: "1" }));
   assert.equal(parseStat("garbage"), undefined);
 });
 

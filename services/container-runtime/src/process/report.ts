@@ -4,7 +4,7 @@ import { criErrors } from "@flotilla/cri";
 import { type ProcessId, parseStat } from "@flotilla/process/proc.ts";
 
 const REPORT_TIMEOUT_MS = 30_000;
-const REPORT_CHARACTERS_MAX = 16 * 1024;
+const MAX_REPORT_CHARACTERS = 16 * 1024;
 
 /**
  * Reads what the child of a container's monitor writes to fd 3: the line "main <stat line>", or an error message. Resolves to that
@@ -19,11 +19,11 @@ export function readReport(clock: Clock, stream: Readable, monitor: NodeJS.Event
     };
     const timer = clock.setTimeout(() => fail("timed out waiting for container setup"), REPORT_TIMEOUT_MS);
     stream.on("data", (chunk: Buffer) => {
-      seen = (seen + chunk.toString()).slice(-REPORT_CHARACTERS_MAX);
+      seen = (seen + chunk.toString()).slice(-MAX_REPORT_CHARACTERS);
       const stat = parseStat(/(?:^|\n)main (.*)\n/.exec(seen)?.[1] ?? "");
       if (!stat) return;
       timer.cancel();
-      resolve({ pid: stat.pid, start_ticks: stat.start_ticks });
+      resolve({ pid: stat.pid, startTicks: stat.startTicks });
     });
     stream.on("error", (error) => fail(error.message));
     stream.on("end", () => fail(seen.trim() || "the container's process exited immediately"));

@@ -23,7 +23,7 @@ test("a sandbox left half-created by a killed runtime is removed", async (t) => 
   const half: SandboxState = {
     id: "half",
     config,
-    created_ms: 0,
+    createdMs: 0,
     node_net: "",
     pause: readStat(pause.pid!),
     ips: [],

@@ -40,7 +40,7 @@ export function createSandboxes(context: ProcessContext) {
       const sandbox: SandboxState = {
         id,
         config,
-        created_ms: context.clock.now(),
+        createdMs: context.clock.now(),
         node_net: context.nodeNetns,
         pause: undefined,
         ips: [],

@@ -25,7 +25,7 @@ import { startRelay } from "./terminal.ts";
 import { toNodeId } from "./user-namespace.ts";
 
 const START_TIMEOUT_MS = 120_000;
-const POLL_MS_MAX = 50;
+const MAX_POLL_MS = 50;
 
 export interface StartEvents {
   /** The container's output pipes exist and must be read from now on. */
@@ -151,9 +151,9 @@ async function waitForExec(clock: Clock, main: ProcessId, dir: string): Promise<
 
 /** Polls at growing intervals, for two minutes at most. */
 export async function pollUntil(clock: Clock, isDone: () => boolean): Promise<void> {
-  const start_ms = clock.monotonic();
-  for (let waited_ms = 0; waited_ms < START_TIMEOUT_MS && !isDone(); waited_ms = clock.monotonic() - start_ms) {
-    await sleep(clock, Math.min(POLL_MS_MAX, 2 + waited_ms / 8));
+  const startMs = clock.monotonic();
+  for (let waitedMs = 0; waitedMs < START_TIMEOUT_MS && !isDone(); waitedMs = clock.monotonic() - startMs) {
+    await sleep(clock, Math.min(MAX_POLL_MS, 2 + waitedMs / 8));
   }
 }
 

@@ -10,7 +10,7 @@ import type { ContainerConfig, LinuxContainerUser, PodSandboxConfig } from "@flo
 export interface SandboxState {
   id: string;
   config: PodSandboxConfig;
-  created_ms: number;
+  createdMs: number;
   /** The node's network namespace when the sandbox was created. If it differs now, the node was restarted. */
   node_net: string;
   /** The process that holds the pod's namespaces. A pod in the host's network may have none. */
@@ -41,8 +41,8 @@ export interface ContainerProcesses {
 
 export type ContainerPhase =
   | { kind: "created" }
-  | ({ kind: "running"; started_ms: number } & ContainerProcesses)
-  | { kind: "exited"; started_ms: number; finished_ms: number; exit_code: number; reason: string; message: string };
+  | ({ kind: "running"; startedMs: number } & ContainerProcesses)
+  | { kind: "exited"; startedMs: number; finishedMs: number; exit_code: number; reason: string; message: string };
 
 /** The state of a container, which is saved in `<root>/containers/<id>/state.json`. */
 export interface ContainerRecord {
@@ -55,7 +55,7 @@ export interface ContainerRecord {
   /** The user of the first process. Undefined before the first start. */
   user?: LinuxContainerUser;
   logPath: string;
-  created_ms: number;
+  createdMs: number;
   phase: ContainerPhase;
   /** The container's cgroup directories, one per hierarchy. */
   cgroups: string[];

@@ -12,8 +12,8 @@ export function containerStats(context: ProcessContext, containers: Containers, 
     containers.refresh(record).phase.kind === "running" ? (context.cgroups.usage(record.cgroups) ?? mainUsage(record)) : undefined;
   return {
     attributes: { id: record.id, metadata: record.config.metadata, labels: record.config.labels, annotations: record.config.annotations },
-    cpu: { timestamp, usageCoreNanoSeconds: { value: usage?.cpu_ns ?? 0 } },
-    memory: { timestamp, workingSetBytes: { value: usage?.memory_bytes ?? 0 } },
+    cpu: { timestamp, usageCoreNanoSeconds: { value: usage?.cpuNs ?? 0 } },
+    memory: { timestamp, workingSetBytes: { value: usage?.memoryBytes ?? 0 } },
     writableLayer: { timestamp, fsId: { mountpoint: context.rootDir }, usedBytes: { value: 0 }, inodesUsed: { value: 0 } },
   };
 }

@@ -5,10 +5,10 @@ import { type LinuxContainerSecurityContext, SupplementalGroupsPolicy } from "@f
 import type { User } from "./spec/input.ts";
 
 /** More than any real image has in /etc/passwd. */
-const FILE_BYTES_MAX = 4 * 1024 * 1024;
+const MAX_FILE_BYTES = 4 * 1024 * 1024;
 
 /** The maximum UID or GID, as in runc. */
-const ID_MAX = 2 ** 31 - 1;
+const MAX_ID = 2 ** 31 - 1;
 
 /**
  * Returns the user that a container runs as. The security context wins over the image's user. Missing numbers, such as the
@@ -53,7 +53,7 @@ export function containerUser(image: ProcessImage, context: LinuxContainerSecuri
  */
 function idOf(text: string | undefined): number | undefined {
   if (!text || !/^\d+$/.test(text)) return undefined;
-  if (Number(text) > ID_MAX) throw criErrors.invalid(`uids and gids must be in range 0-${ID_MAX}, not ${text}`);
+  if (Number(text) > MAX_ID) throw criErrors.invalid(`uids and gids must be in range 0-${MAX_ID}, not ${text}`);
   return Number(text);
 }
 
@@ -66,7 +66,7 @@ function find(lines: string[][], key: string): string[] | undefined {
 function linesOf(layers: readonly string[], path: string): string[][] {
   let text: string | undefined;
   try {
-    text = readTextIn(layers, path, FILE_BYTES_MAX);
+    text = readTextIn(layers, path, MAX_FILE_BYTES);
   } catch (error) {
     throw criErrors.invalid((error as Error).message);
   }

@@ -1,7 +1,7 @@
 import { ignoreNotFound, isAlreadyExists, Nodes, type Stored, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
-import { cooldownFor_ms } from "../shared/cooldown.ts";
+import { cooldownForMs } from "../shared/cooldown.ts";
 import { normal, type PendingEvent, record, warning } from "../shared/events.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { OverdueAttachments } from "./overdue.ts";
@@ -40,7 +40,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
       const view = sources.view();
       const needed = desiredStateOfWorld(view);
       sources.noteUnneeded(view, needed);
-      const actions = planAttachments(view, needed, (name) => sources.unneededFor_ms(name));
+      const actions = planAttachments(view, needed, (name) => sources.unneededForMs(name));
       for (const [node, names] of planNodeStatuses(view, actions)) {
         const volumesAttached = names.map((name) => ({ name, devicePath: "" }));
         await tolerateNotFound(
@@ -53,7 +53,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
         recordOnPods(desired, failed(volume, `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`));
       }
       const isWaiting = sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach");
-      return { requeueAfter_ms: isWaiting ? RESYNC_MS : undefined, cooldown_ms: cooldownFor_ms(view.pods.length) };
+      return { requeueAfterMs: isWaiting ? RESYNC_MS : undefined, cooldownMs: cooldownForMs(view.pods.length) };
     },
   });
 
@@ -90,7 +90,7 @@ async function detach(
 ): Promise<void> {
   const name = attachment.metadata.name;
   const node = await client.get(Nodes, attachment.spec.nodeName).catch(ignoreNotFound);
-  if (node && isMountedByNode(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
+  if (node && isMountedByNode(attachment, { ...view, nodes: [node] }, sources.unneededForMs(name))) return;
   await tolerateNotFound(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
 }
 

@@ -21,14 +21,14 @@ export class OverdueAttachments {
 
   /** Returns the attachments that have timed out. They are returned again after each further timeout. */
   find({ attachments }: ClusterView, desired: ReadonlyMap<string, VolumeToAttach>): VolumeToAttach[] {
-    const now_ms = this.clock.monotonic();
+    const nowMs = this.clock.monotonic();
     const pending = attachments.flatMap(({ metadata, status }) => (status?.attached ? [] : (desired.get(metadata.name) ?? [])));
     const names = new Set(pending.map(({ name }) => name));
     for (const name of this.since.keys()) if (!names.has(name)) this.since.delete(name);
     return pending.filter(({ name }) => {
-      const since_ms = this.since.get(name) ?? now_ms;
-      const isOverdue = now_ms - since_ms >= ATTACH_TIMEOUT_MS;
-      this.since.set(name, isOverdue ? now_ms : since_ms);
+      const sinceMs = this.since.get(name) ?? nowMs;
+      const isOverdue = nowMs - sinceMs >= ATTACH_TIMEOUT_MS;
+      this.since.set(name, isOverdue ? nowMs : sinceMs);
       return isOverdue;
     });
   }

@@ -84,19 +84,19 @@ function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
 
 /**
  * Returns the changes that turn the existing attachments into the needed ones. This function is pure.
- * @param unneeded_ms returns for how many milliseconds no pod has needed an attachment
+ * @param unneededMs returns for how many milliseconds no pod has needed an attachment
  */
 export function planAttachments(
   view: ClusterView,
   desiredVolumes: ReadonlyMap<string, VolumeToAttach>,
-  unneeded_ms: (name: string) => number,
+  unneededMs: (name: string) => number,
 ): AttachAction[] {
   const actions: AttachAction[] = [];
   for (const attachment of view.attachments) {
     const { name, deletionTimestamp } = attachment.metadata;
     // Attachments created by other controllers lack this prefix.
     if (deletionTimestamp || desiredVolumes.has(name) || !name.startsWith("csi-")) continue;
-    if (!isMountedByNode(attachment, view, unneeded_ms(name))) actions.push({ kind: "detach", attachment });
+    if (!isMountedByNode(attachment, view, unneededMs(name))) actions.push({ kind: "detach", attachment });
   }
   const existing = new Map<string, VolumeAttachment>(view.attachments.map((attachment) => [attachment.metadata.name, attachment]));
   for (const desired of desiredVolumes.values()) {
@@ -148,12 +148,12 @@ export function planNodeStatuses(view: ClusterView, actions: readonly AttachActi
  * powered off, so nothing can write to the volume any more (KEP-2268). A ready node is never force-detached, because it may still be
  * writing.
  */
-export function isMountedByNode({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: number): boolean {
+export function isMountedByNode({ spec }: VolumeAttachment, view: ClusterView, unneededMs: number): boolean {
   const node = view.nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
   const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
   if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle))) return false;
   if (hasOutOfServiceTaint(node)) return false;
-  return isConditionTrue(node.status.conditions, "Ready") || unneeded_ms < MAX_WAIT_FOR_UNMOUNT_MS;
+  return isConditionTrue(node.status.conditions, "Ready") || unneededMs < MAX_WAIT_FOR_UNMOUNT_MS;
 }
 
 /** @param attachments those that exist, and those that are about to be created */

@@ -92,8 +92,8 @@ export class AttachmentSources {
     return this.unneeded.size > 0;
   }
 
-  unneededFor_ms(name: string): number {
-    const now_ms = this.clock.monotonic();
-    return now_ms - (this.unneeded.get(name) ?? now_ms);
+  unneededForMs(name: string): number {
+    const nowMs = this.clock.monotonic();
+    return nowMs - (this.unneeded.get(name) ?? nowMs);
   }
 }

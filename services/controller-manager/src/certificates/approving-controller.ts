@@ -5,8 +5,8 @@ import { type ParsedCsr, parseCsr } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
 import { hasCondition, permissionsFor, reviewOf } from "./approve.ts";
 
-const BACKOFF_MS_MIN = 1_000;
-const BACKOFF_MS_MAX = 60_000;
+const MIN_BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 60_000;
 
 /** Approves the CSRs of kubelets that join the cluster or rotate their client certificate, if a SubjectAccessReview allows it. */
 export function startCsrApprovingController(context: Needs<"client" | "informers">): void {
@@ -26,7 +26,7 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
         return;
       }
       log.debug("CSR not auto-approved: the SubjectAccessReview was denied", { request: name });
-      return { requeueAfter_ms: backoff_ms(request, clock.now()) };
+      return { requeueAfterMs: backoffMs(request, clock.now()) };
     },
   });
   controller.watch(requests, selfKey);
@@ -35,13 +35,13 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
 /**
  * No event signals that the requester has gained the permission, so the review is retried, with a backoff that grows with the CSR's age.
  */
-function backoff_ms({ metadata }: Stored<CertificateSigningRequest>, now_ms: number): number {
-  const age_ms = now_ms - Date.parse(metadata.creationTimestamp);
-  return Math.min(Math.max(age_ms, BACKOFF_MS_MIN), BACKOFF_MS_MAX);
+function backoffMs({ metadata }: Stored<CertificateSigningRequest>, nowMs: number): number {
+  const ageMs = nowMs - Date.parse(metadata.creationTimestamp);
+  return Math.min(Math.max(ageMs, MIN_BACKOFF_MS), MAX_BACKOFF_MS);
 }
 
-function approved(request: CertificateSigningRequest, message: string, now_ms: number): CertificateSigningRequest {
-  const time = rfc3339(now_ms);
+function approved(request: CertificateSigningRequest, message: string, nowMs: number): CertificateSigningRequest {
+  const time = rfc3339(nowMs);
   const condition = { type: "Approved", status: "True", reason: "AutoApproved", message, lastUpdateTime: time, lastTransitionTime: time };
   return { ...request, status: { ...request.status, conditions: [...(request.status?.conditions ?? []), condition] } };
 }

@@ -31,8 +31,8 @@ interface Case {
 const BINDINGS = [`${JOINING.groups[0]} nodeclient`, "system:nodes selfnodeclient"];
 
 function start(one: Case, bindings: readonly string[]) {
-  const ca = createCa("ca", { now_ms: Date.UTC(2025, 0, 1), random: seededRandom(3) });
-  const clusterSigning = { certPem: ca.cert, keyPem: ca.key, duration_ms: 86_400_000 };
+  const ca = createCa("ca", { nowMs: Date.UTC(2025, 0, 1), random: seededRandom(3) });
+  const clusterSigning = { certPem: ca.cert, keyPem: ca.key, durationMs: 86_400_000 };
   const c = startControllers([startCsrApprovingController, startCsrSigningController], { clusterSigning });
   const reviews: SubjectAccessReview["spec"][] = [];
   c.api.react("create", "subjectaccessreviews", ({ body }: { body?: SubjectAccessReview }) => {

@@ -10,9 +10,9 @@ const HOUR_MS = 3600_000;
 
 test("issued and denied requests are deleted after an hour, others after a day, and those with an expired certificate immediately", async () => {
   const c = startControllers([]);
-  const now_ms = c.clock.now();
-  const time = rfc3339(now_ms);
-  const certificateOf = (age_ms: number) => btoa(createCa("ca", { now_ms: now_ms - age_ms, random: seededRandom(3) }).cert);
+  const nowMs = c.clock.now();
+  const time = rfc3339(nowMs);
+  const certificateOf = (ageMs: number) => btoa(createCa("ca", { nowMs: nowMs - ageMs, random: seededRandom(3) }).cert);
   const request = (name: string, types: string[], certificate?: string): CertificateSigningRequest => ({
     metadata: { name, creationTimestamp: time },
     spec: { request: "", signerName: "example.com/signer" },

@@ -19,27 +19,27 @@ export function startCsrCleaner(context: Needs<"client" | "informers">): void {
           client.delete(CertificateSigningRequests, metadata.name, { preconditions: { uid: metadata.uid } }),
         );
       }
-      return { requeueAfter_ms: HOUR_MS };
+      return { requeueAfterMs: HOUR_MS };
     },
   });
   cleaner.queue.add(KEY);
 }
 
 /** The requester has an hour to fetch the result. An approver or a signer has a day to act. */
-function isObsolete({ metadata, status }: CertificateSigningRequest, now_ms: number): boolean {
+function isObsolete({ metadata, status }: CertificateSigningRequest, nowMs: number): boolean {
   const { conditions = [], certificate } = status ?? {};
-  const isOlder = (time: string | undefined, age_ms: number) => time !== undefined && now_ms - Date.parse(time) > age_ms;
+  const isOlder = (time: string | undefined, ageMs: number) => time !== undefined && nowMs - Date.parse(time) > ageMs;
   if (conditions.length === 0) return isOlder(metadata.creationTimestamp, DAY_MS);
   return conditions.some(({ type, lastUpdateTime }) => {
     if (type === "Denied" || type === "Failed") return isOlder(lastUpdateTime, HOUR_MS);
     if (type !== "Approved") return false;
-    return certificate ? isOlder(lastUpdateTime, HOUR_MS) || hasExpired(certificate, now_ms) : isOlder(lastUpdateTime, DAY_MS);
+    return certificate ? isOlder(lastUpdateTime, HOUR_MS) || hasExpired(certificate, nowMs) : isOlder(lastUpdateTime, DAY_MS);
   });
 }
 
-function hasExpired(certificate: string, now_ms: number): boolean {
+function hasExpired(certificate: string, nowMs: number): boolean {
   try {
-    return Date.parse(new X509Certificate(Buffer.from(certificate, "base64").toString()).validTo) < now_ms;
+    return Date.parse(new X509Certificate(Buffer.from(certificate, "base64").toString()).validTo) < nowMs;
   } catch {
     // Other signers may write certificates that we can't read.
     return false;

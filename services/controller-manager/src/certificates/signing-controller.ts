@@ -12,14 +12,14 @@ const USAGE_NAMES: Record<string, Usage> = { "client auth": "client", "server au
 const KEY_USAGES: readonly KeyUsage[] = ["digital signature", "key encipherment"];
 const SYSTEM_MASTERS = "system:masters";
 /** The shortest duration that the API accepts. */
-const DURATION_MS_MIN = 600_000;
+const MIN_DURATION_MS = 600_000;
 
 /** Signs approved certificate requests with the cluster's CA. */
 export function startCsrSigningController(context: Needs<"client" | "informers", "clusterSigning">): void {
   const { client, clock, config, informers, random } = context;
   const signing = config.clusterSigning;
   if (!signing) return;
-  const { duration_ms } = signing;
+  const { durationMs } = signing;
   const ca = { cert: signing.certPem, key: signing.keyPem };
   const requests = informers.informer(CertificateSigningRequests);
 
@@ -41,8 +41,8 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
 
   function sign(request: CertificateSigningRequest): string {
     const requested = (request.spec.expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
-    const validity_ms = Math.max(DURATION_MS_MIN, Math.min(requested, duration_ms));
-    const pem = signCsr(ca, requestPem(request), { ...usagesOf(request), validity_ms }, { now_ms: clock.now(), random });
+    const validityMs = Math.max(MIN_DURATION_MS, Math.min(requested, durationMs));
+    const pem = signCsr(ca, requestPem(request), { ...usagesOf(request), validityMs }, { nowMs: clock.now(), random });
     return Buffer.from(pem).toString("base64");
   }
 
@@ -58,8 +58,8 @@ function usagesOf(request: CertificateSigningRequest): { usages: Usage[]; keyUsa
   return { usages: requested.flatMap((name) => USAGE_NAMES[name] ?? []), keyUsages: KEY_USAGES.filter((name) => requested.includes(name)) };
 }
 
-function failed(request: CertificateSigningRequest, message: string, now_ms: number): CertificateSigningRequest["status"] {
-  const time = rfc3339(now_ms);
+function failed(request: CertificateSigningRequest, message: string, nowMs: number): CertificateSigningRequest["status"] {
+  const time = rfc3339(nowMs);
   const condition = {
     type: "Failed",
     status: "True",

@@ -16,7 +16,7 @@ export class CronJobActions {
   }
 
   /** @param replace whether the running Jobs must be deleted first */
-  async start(cronJob: Stored<CronJob>, desired: Job, due_ms: number, replace: boolean): Promise<void> {
+  async start(cronJob: Stored<CronJob>, desired: Job, dueMs: number, replace: boolean): Promise<void> {
     const active = replace ? (cronJob.status?.active ?? []) : [];
     for (const reference of active) await this.remove(cronJob, reference);
     const { active: _, ...kept } = cronJob.status ?? {};
@@ -26,12 +26,12 @@ export class CronJobActions {
       created = await this.client.create(Jobs, desired);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
-      if (isAlreadyExists(error)) return this.adopt(cronJob, status, desired, due_ms);
+      if (isAlreadyExists(error)) return this.adopt(cronJob, status, desired, dueMs);
       this.recorder.event(cronJob, "Warning", "FailedCreate", `Error creating job: ${(error as Error).message}`);
       throw error;
     }
     this.recorder.event(cronJob, "Normal", "SuccessfulCreate", `Created job ${created.metadata.name}`);
-    await this.write(cronJob, started(status, created, due_ms));
+    await this.write(cronJob, started(status, created, dueMs));
   }
 
   /** Deletes old Jobs. A failure must not prevent the next run, so it is only reported. The next reconciliation retries. */
@@ -65,8 +65,8 @@ export class CronJobActions {
    * The Job exists already: this manager created it before a crash, or another one did. If it belongs to this CronJob, it only
    * has to be added to the status.
    */
-  private async adopt(cronJob: Stored<CronJob>, status: CronJobStatus, { metadata }: Job, due_ms: number): Promise<void> {
+  private async adopt(cronJob: Stored<CronJob>, status: CronJobStatus, { metadata }: Job, dueMs: number): Promise<void> {
     const found = await this.client.get(Jobs, metadata.name!, { namespace: metadata.namespace });
-    if (controllerOf(found)?.uid === cronJob.metadata.uid) await this.write(cronJob, started(status, found, due_ms));
+    if (controllerOf(found)?.uid === cronJob.metadata.uid) await this.write(cronJob, started(status, found, dueMs));
   }
 }

@@ -38,12 +38,12 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       const parsed = scheduleOf(cronJob);
       record(recorder, cronJob, parsed.events);
       if (!parsed.schedule) return undefined;
-      const plan = planStart(cronJob, status, parsed.schedule, sources.changedAt_ms(cronJob), clock.now());
+      const plan = planStart(cronJob, status, parsed.schedule, sources.changedAtMs(cronJob), clock.now());
       record(recorder, cronJob, plan.events);
-      if (plan.due_ms !== undefined) {
-        await actions.start(cronJob, jobOf(cronJob, parsed.schedule, plan.due_ms), plan.due_ms, plan.replace);
+      if (plan.dueMs !== undefined) {
+        await actions.start(cronJob, jobOf(cronJob, parsed.schedule, plan.dueMs), plan.dueMs, plan.replace);
       }
-      return plan.next_ms === undefined ? undefined : { requeueAfter_ms: plan.next_ms + NEXT_SCHEDULE_DELTA_MS - clock.now() };
+      return plan.nextMs === undefined ? undefined : { requeueAfterMs: plan.nextMs + NEXT_SCHEDULE_DELTA_MS - clock.now() };
     },
   });
 

@@ -46,9 +46,9 @@ test("each minute gets one job, named after the minute, and the oldest jobs are 
     await w.finish(w.running()[0]!);
   }
   const [job] = w.api.all(Jobs);
-  const due_ms = Date.parse(job!.metadata.annotations!["batch.kubernetes.io/cronjob-scheduled-timestamp"]!);
-  assert.equal(due_ms % MINUTE_MS, 0);
-  assert.equal(job!.metadata.name, `tick-${due_ms / MINUTE_MS}`);
+  const dueMs = Date.parse(job!.metadata.annotations!["batch.kubernetes.io/cronjob-scheduled-timestamp"]!);
+  assert.equal(dueMs % MINUTE_MS, 0);
+  assert.equal(job!.metadata.name, `tick-${dueMs / MINUTE_MS}`);
   assert.deepEqual(job!.metadata.labels, { app: "tick" });
   assert.equal(w.api.all(Jobs).length, 2);
   assert.ok(w.tick().status!.lastSuccessfulTime && w.tick().status!.lastScheduleTime);

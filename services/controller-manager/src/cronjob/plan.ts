@@ -49,35 +49,29 @@ export function reviewJobs(
 
 export interface StartPlan {
   /** The scheduled time of the Job to create now. Undefined if none is due. */
-  due_ms?: number;
+  dueMs?: number;
   /** Whether running Jobs must be deleted first (concurrency policy Replace). */
   replace: boolean;
   events: PendingEvent[];
-  next_ms?: number;
+  nextMs?: number;
 }
 
 /**
- * Decides whether a run is due. If several schedules were missed, only the latest one runs, and none from before `since_ms`, when the
+ * Decides whether a run is due. If several schedules were missed, only the latest one runs, and none from before `sinceMs`, when the
  * schedule last changed.
  */
-export function planStart(
-  cronJob: Stored<CronJob>,
-  status: CronJobStatus,
-  schedule: Schedule,
-  since_ms: number,
-  now_ms: number,
-): StartPlan {
-  const { startingDeadlineSeconds: deadline_seconds, concurrencyPolicy } = cronJob.spec;
-  const last_ms = Math.max(since_ms, Date.parse(status.lastScheduleTime ?? cronJob.metadata.creationTimestamp));
-  const earliest_ms = deadline_seconds === undefined ? last_ms : Math.max(last_ms, now_ms - Number(deadline_seconds) * 1000);
-  const { due_ms, tooMany } = schedule.latest(earliest_ms, now_ms);
-  const next_ms = schedule.next_ms(due_ms ?? last_ms);
-  const later = next_ms === undefined || next_ms > now_ms ? next_ms : schedule.next_ms(now_ms);
-  const plan = { replace: false, events: [] as PendingEvent[], ...(later === undefined ? {} : { next_ms: later }) };
-  if (due_ms === undefined) return plan;
+export function planStart(cronJob: Stored<CronJob>, status: CronJobStatus, schedule: Schedule, sinceMs: number, nowMs: number): StartPlan {
+  const { startingDeadlineSeconds: deadlineSeconds, concurrencyPolicy } = cronJob.spec;
+  const lastMs = Math.max(sinceMs, Date.parse(status.lastScheduleTime ?? cronJob.metadata.creationTimestamp));
+  const earliestMs = deadlineSeconds === undefined ? lastMs : Math.max(lastMs, nowMs - Number(deadlineSeconds) * 1000);
+  const { dueMs, tooMany } = schedule.latest(earliestMs, nowMs);
+  const nextMs = schedule.nextMs(dueMs ?? lastMs);
+  const later = nextMs === undefined || nextMs > nowMs ? nextMs : schedule.nextMs(nowMs);
+  const plan = { replace: false, events: [] as PendingEvent[], ...(later === undefined ? {} : { nextMs: later }) };
+  if (dueMs === undefined) return plan;
   const warn = (reason: string, message: string) => plan.events.push({ type: "Warning", reason, message });
   if (tooMany) warn("TooManyMissedTimes", "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew");
-  const name = jobName(cronJob, due_ms);
+  const name = jobName(cronJob, dueMs);
   const isCreated = (status.active ?? []).some((each) => each.name === name);
   const isRunning = (status.active ?? []).length > 0;
   if (isCreated) return plan;
@@ -86,21 +80,21 @@ export function planStart(
     plan.events.push({ type: "Normal", reason: "JobAlreadyActive", message });
     return plan;
   }
-  return { ...plan, due_ms, replace: isRunning && concurrencyPolicy === "Replace" };
+  return { ...plan, dueMs, replace: isRunning && concurrencyPolicy === "Replace" };
 }
 
 /** The name contains the scheduled minute, so that two managers cannot start the same Job twice. */
-export const jobName = (cronJob: CronJob, due_ms: number): string => `${cronJob.metadata.name}-${Math.floor(due_ms / 60_000)}`;
+export const jobName = (cronJob: CronJob, dueMs: number): string => `${cronJob.metadata.name}-${Math.floor(dueMs / 60_000)}`;
 
 /** Builds the Job for a scheduled time. */
-export function jobOf(cronJob: CronJob, { zone }: Schedule, due_ms: number): Job {
+export function jobOf(cronJob: CronJob, { zone }: Schedule, dueMs: number): Job {
   const { metadata, spec } = cronJob.spec.jobTemplate;
   return {
     metadata: {
-      name: jobName(cronJob, due_ms),
+      name: jobName(cronJob, dueMs),
       namespace: cronJob.metadata.namespace,
       ...(metadata?.labels ? { labels: metadata.labels } : {}),
-      annotations: { ...metadata?.annotations, [SCHEDULED_AT]: zone.rfc3339(due_ms) },
+      annotations: { ...metadata?.annotations, [SCHEDULED_AT]: zone.rfc3339(dueMs) },
       ownerReferences: [controllerRef(CronJobs, cronJob)],
     },
     spec,
@@ -108,10 +102,10 @@ export function jobOf(cronJob: CronJob, { zone }: Schedule, due_ms: number): Job
 }
 
 /** Adds a Job that was started to the status. */
-export function started(status: CronJobStatus, job: Job, due_ms: number): CronJobStatus {
+export function started(status: CronJobStatus, job: Job, dueMs: number): CronJobStatus {
   const { name, namespace, uid, resourceVersion } = job.metadata;
   const reference = { apiVersion: "batch/v1", kind: "Job", name, namespace, uid, resourceVersion };
-  return { ...status, active: [...(status.active ?? []), reference], lastScheduleTime: rfc3339(due_ms) };
+  return { ...status, active: [...(status.active ?? []), reference], lastScheduleTime: rfc3339(dueMs) };
 }
 
 /** Returns the finished Jobs beyond the two history limits, oldest first. */

@@ -10,7 +10,7 @@ export class CronJobSources {
   readonly jobs: Informer<Job>;
   private readonly client: ApiClient;
   /** Time at which a changed schedule was noticed, by the CronJob's uid. */
-  private readonly changed_ms = new Map<string, number>();
+  private readonly changedMs = new Map<string, number>();
 
   constructor({ client, clock, informers }: Needs<"client" | "informers">) {
     this.client = client;
@@ -18,7 +18,7 @@ export class CronJobSources {
     this.jobs = informers.informer(Jobs, { indexers: controllerIndex });
     this.cronJobs.subscribe({
       update: (cronJob, old) => this.updated(cronJob, old, clock),
-      delete: ({ metadata }) => this.changed_ms.delete(metadata.uid),
+      delete: ({ metadata }) => this.changedMs.delete(metadata.uid),
     });
   }
 
@@ -27,8 +27,8 @@ export class CronJobSources {
   }
 
   /** Returns when the schedule was changed. Earlier times of the new schedule don't count as missed. */
-  changedAt_ms({ metadata }: Stored<CronJob>): number {
-    return this.changed_ms.get(metadata.uid) ?? 0;
+  changedAtMs({ metadata }: Stored<CronJob>): number {
+    return this.changedMs.get(metadata.uid) ?? 0;
   }
 
   /**
@@ -48,6 +48,6 @@ export class CronJobSources {
   private updated(cronJob: Stored<CronJob>, old: CronJob, clock: Clock): void {
     const { schedule, timeZone } = old.spec;
     const isSame = cronJob.spec.schedule === schedule && cronJob.spec.timeZone === timeZone;
-    if (!isSame) this.changed_ms.set(cronJob.metadata.uid, clock.now());
+    if (!isSame) this.changedMs.set(cronJob.metadata.uid, clock.now());
   }
 }

@@ -2,9 +2,9 @@ import { type DaemonSet, DaemonSets, matchesLabelSelector, type Node, Nodes, typ
 import { objectKey, splitKey } from "@flotilla/client";
 import { claimantKeys, controllerKey, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { nextAvailable_ms } from "../shared/availability.ts";
+import { nextAvailableMs } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
-import { cooldownFor_ms } from "../shared/cooldown.ts";
+import { cooldownForMs } from "../shared/cooldown.ts";
 import { normal, type PendingEvent, record, warning } from "../shared/events.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { PodControl } from "../shared/pod-control.ts";
@@ -39,23 +39,23 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
       const isCurrent = podControl.isCurrent(key);
       const owned = await claim(context, DaemonSets, set, set.spec?.selector, Pods, ownedOrOrphaned(pods.lister, set.metadata));
       const { hash, alike } = await history.sync(set, owned);
-      const plan = planDaemonSet({ set, hash, alike, nodes: nodes.lister.list(), pods: owned, now_ms: clock.now() });
-      const { error, wait_ms } = isCurrent ? await syncNodes(key, set, hash, plan) : {};
+      const plan = planDaemonSet({ set, hash, alike, nodes: nodes.lister.list(), pods: owned, nowMs: clock.now() });
+      const { error, waitMs } = isCurrent ? await syncNodes(key, set, hash, plan) : {};
       if (!semanticEqual(plan.status, set.status)) await client.updateStatus(DaemonSets, { ...set, status: plan.status });
       if (error) throw error;
-      const available_ms = nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now());
-      const next = Math.min(wait_ms ?? Number.POSITIVE_INFINITY, available_ms ?? Number.POSITIVE_INFINITY);
-      return { requeueAfter_ms: Number.isFinite(next) ? next : undefined, cooldown_ms: cooldownFor_ms(nodes.lister.size) };
+      const availableMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now());
+      const next = Math.min(waitMs ?? Number.POSITIVE_INFINITY, availableMs ?? Number.POSITIVE_INFINITY);
+      return { requeueAfterMs: Number.isFinite(next) ? next : undefined, cooldownMs: cooldownForMs(nodes.lister.size) };
     },
   });
 
-  async function syncNodes(key: string, set: DaemonSet, hash: string, plan: DaemonSetPlan): Promise<{ error?: unknown; wait_ms?: number }> {
+  async function syncNodes(key: string, set: DaemonSet, hash: string, plan: DaemonSetPlan): Promise<{ error?: unknown; waitMs?: number }> {
     const due = replacements.due(set, plan.failed);
     record(recorder, set, [...plan.succeeded.map(succeededEvent), ...due.pods.map(failedEvent)]);
     const { error } = await podControl.remove(key, set, [...plan.delete, ...plan.succeeded, ...due.pods]);
-    if (error) return { error, wait_ms: due.wait_ms };
+    if (error) return { error, waitMs: due.waitMs };
     const created = await podControl.create(key, set, plan.create.length, (index) => daemonPod(set, hash, plan.create[index]!));
-    return { error: created.error, wait_ms: due.wait_ms };
+    return { error: created.error, waitMs: due.waitMs };
   }
 
   controller.watch(sets, selfKey);

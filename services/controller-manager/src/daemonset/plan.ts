@@ -13,7 +13,7 @@ export interface DaemonSetView {
   nodes: Stored<Node>[];
   /** All pods that the DaemonSet owns. */
   pods: Stored<Pod>[];
-  now_ms: number;
+  nowMs: number;
 }
 
 export interface DaemonSetPlan {
@@ -97,9 +97,9 @@ const isRolling = (set: DaemonSet): boolean => (set.spec?.updateStrategy?.type ?
 
 /** Replaces pods of an old template, within the limits of maxUnavailable or maxSurge. */
 function rollingUpdate(view: DaemonSetView, nodePods: NodePods[], plan: Omit<DaemonSetPlan, "status">): void {
-  const { set, now_ms } = view;
+  const { set, nowMs } = view;
   if (!isRolling(set)) return;
-  const available = (pod: Pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now_ms);
+  const available = (pod: Pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, nowMs);
   const expected = nodePods.filter(({ shouldRun }) => shouldRun);
   const split = nodePods.map(({ pods, ...rest }): UpdatePair => {
     const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
@@ -154,12 +154,12 @@ function withoutReplacement(split: UpdatePair[], available: (pod: Pod) => boolea
 const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean => hashLabelOf(pod) === hash || alike.has(hashLabelOf(pod) ?? "");
 
 function statusOf(view: DaemonSetView, expected: { pods: Stored<Pod>[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
-  const { set, now_ms } = view;
+  const { set, nowMs } = view;
   const minReady = set.spec?.minReadySeconds ?? 0;
   // Only the first pod of a node counts. So a node whose old pod still serves, since the new one isn't available yet, counts as ready but
   // not as updated.
   const first = expected.flatMap(({ pods }) => pods[0] ?? []);
-  const numberAvailable = first.filter((p) => isPodAvailable(p, minReady, now_ms)).length;
+  const numberAvailable = first.filter((p) => isPodAvailable(p, minReady, nowMs)).length;
   return {
     currentNumberScheduled: first.length,
     numberMisscheduled,

@@ -12,14 +12,14 @@ const NOT_COPIED = new Set([LAST_APPLIED, REVISION, REVISION_HISTORY, DESIRED_RE
 
 export type Annotations = Record<string, string>;
 
-const HISTORY_CHARS_MAX = 2_000;
-const INT64_MAX = 2n ** 63n - 1n;
+const MAX_HISTORY_CHARS = 2_000;
+const MAX_INT64 = 2n ** 63n - 1n;
 
 /** Returns the revision as a bigint, since a number would round large int64 values. An invalid value counts as 0. */
 export function revisionOf(object: ReplicaSet | Deployment): bigint {
   const text = object.metadata.annotations?.[REVISION] ?? "";
   const revision = /^\d+$/.test(text) ? BigInt(text) : 0n;
-  return revision <= INT64_MAX ? revision : 0n;
+  return revision <= MAX_INT64 ? revision : 0n;
 }
 
 export const byRevision = (a: ReplicaSet, b: ReplicaSet): number => Number(revisionOf(a) - revisionOf(b));
@@ -47,5 +47,5 @@ export function newSetAnnotations(deployment: Deployment, set: ReplicaSet | unde
 /** Appends a revision to a history, and drops the oldest ones if the text would get too long. */
 function withRevision(history: string | undefined, revision: bigint): string {
   const all = history ? `${history},${revision}` : String(revision);
-  return all.length <= HISTORY_CHARS_MAX ? all : all.slice(all.indexOf(",", all.length - HISTORY_CHARS_MAX - 1) + 1);
+  return all.length <= MAX_HISTORY_CHARS ? all : all.slice(all.indexOf(",", all.length - MAX_HISTORY_CHARS - 1) + 1);
 }

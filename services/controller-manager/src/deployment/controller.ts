@@ -40,9 +40,9 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
       }
       const candidates = ownedOrOrphaned(sets.lister, deployment.metadata);
       const owned = await claim(context, Deployments, deployment, deployment.spec?.selector, ReplicaSets, candidates);
-      const plan = planDeployment({ deployment, sets: owned, oldPodsRunning: (set) => oldPodsRunning(owned, set), now_ms: clock.now() });
+      const plan = planDeployment({ deployment, sets: owned, oldPodsRunning: (set) => oldPodsRunning(owned, set), nowMs: clock.now() });
       await executePlan({ client, clock, recorder }, deployment, plan);
-      return plan.requeueAfter_ms === undefined ? undefined : { requeueAfter_ms: plan.requeueAfter_ms };
+      return plan.requeueAfterMs === undefined ? undefined : { requeueAfterMs: plan.requeueAfterMs };
     },
   });
 

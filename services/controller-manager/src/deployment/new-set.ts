@@ -3,7 +3,7 @@ import { controllerRef, semanticEqual, templateHash } from "@flotilla/controller
 import { byRevision, newSetAnnotations, revisionOf } from "./annotations.ts";
 import { type Rollout, replicasOf, sum } from "./rollout.ts";
 
-const NAME_LENGTH_MAX = 253;
+const MAX_NAME_LENGTH = 253;
 
 /** Updates the annotations of the new ReplicaSet. If there is none and `create` is true, it is created. */
 export function ensureNewSet(rollout: Rollout, create: boolean): void {
@@ -30,7 +30,7 @@ function buildSet(rollout: Rollout, revision: bigint): ReplicaSet {
     apiVersion: apiVersionOf(ReplicaSets),
     kind: ReplicaSets.kind,
     metadata: {
-      name: `${deployment.metadata.name.slice(0, NAME_LENGTH_MAX - hash.length - 1)}-${hash}`,
+      name: `${deployment.metadata.name.slice(0, MAX_NAME_LENGTH - hash.length - 1)}-${hash}`,
       namespace: deployment.metadata.namespace,
       labels: template.metadata?.labels,
       annotations: { ...newSetAnnotations(deployment, undefined, revision), ...rollout.sizeAnnotations() },

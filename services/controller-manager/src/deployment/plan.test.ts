@@ -24,7 +24,7 @@ function set(image: string, revision: number, replicas: number, availableReplica
 }
 
 const eventsOf = (...sets: ReplicaSet[]) =>
-  planDeployment({ deployment, sets, oldPodsRunning: () => true, now_ms: 0 }).writes.flatMap((write) => eventOf(write) ?? []);
+  planDeployment({ deployment, sets, oldPodsRunning: () => true, nowMs: 0 }).writes.flatMap((write) => eventOf(write) ?? []);
 
 test("a rollout waits while a scaled-down replica set still counts its surplus pods", () => {
   assert.deepEqual(eventsOf(set("old", 1, 5, 11), set("new", 2, 3, 0)), []);
@@ -32,7 +32,7 @@ test("a rollout waits while a scaled-down replica set still counts its surplus p
 });
 
 const planOf = (changed: object, ...sets: ReplicaSet[]) =>
-  planDeployment({ deployment: { ...deployment, ...changed }, sets, oldPodsRunning: () => false, now_ms: 0 });
+  planDeployment({ deployment: { ...deployment, ...changed }, sets, oldPodsRunning: () => false, nowMs: 0 });
 const progressOf = ({ status }: ReturnType<typeof planOf>) => status.conditions?.find(({ type }) => type === "Progressing");
 
 test("a template that has the label pod-template-hash itself finds its replica set", () => {

@@ -9,7 +9,7 @@ import { scaleStep } from "./scaling.ts";
 import {
   calculateStatus,
   type DeploymentStatus,
-  deadlineLeft_ms,
+  deadlineLeftMs,
   hasDeadline,
   NEW_SET_AVAILABLE,
   syncRolloutStatus,
@@ -23,7 +23,7 @@ export interface DeploymentView {
   sets: ReplicaSet[];
   /** Whether a pod of an old ReplicaSet is still running. Only the strategy Recreate calls this. */
   oldPodsRunning: (newSet: ReplicaSet | undefined) => boolean;
-  now_ms: number;
+  nowMs: number;
 }
 
 export interface DeploymentPlan {
@@ -32,13 +32,13 @@ export interface DeploymentPlan {
   revision?: string;
   status: DeploymentStatus;
   /** Time after which the progress deadline must be checked. */
-  requeueAfter_ms?: number;
+  requeueAfterMs?: number;
 }
 
 /** Plans one reconciliation of a Deployment, following upstream's deployment controller (sync, rolling, recreate, progress). */
 export function planDeployment(view: DeploymentView): DeploymentPlan {
   const { deployment } = view;
-  const rollout = new Rollout(deployment, view.sets, view.now_ms);
+  const rollout = new Rollout(deployment, view.sets, view.nowMs);
   if (deployment.metadata.deletionTimestamp !== undefined)
     return { writes: [], status: calculateStatus(rollout, conditionsOf(deployment)) };
   const before = rollout.newSet;
@@ -64,12 +64,12 @@ export function planDeployment(view: DeploymentView): DeploymentPlan {
   let status = calculateStatus(rollout, conditions);
   if (tracksProgress) status = syncRolloutStatus(rollout, status);
   const revision = rollout.newSet?.metadata.annotations?.[REVISION];
-  const left = tracksProgress ? deadlineLeft_ms(deployment, status, view.now_ms) : undefined;
+  const left = tracksProgress ? deadlineLeftMs(deployment, status, view.nowMs) : undefined;
   return {
     writes: rollout.writes,
     ...(revision && deployment.metadata.annotations?.[REVISION] !== revision ? { revision } : {}),
     status,
-    ...(left === undefined ? {} : { requeueAfter_ms: Math.max(left, 0) + 1_000 }),
+    ...(left === undefined ? {} : { requeueAfterMs: Math.max(left, 0) + 1_000 }),
   };
 }
 
@@ -86,22 +86,22 @@ export function eventOf(write: Write): string | undefined {
 const conditionsOf = (deployment: Deployment): StatusCondition[] => (deployment.status?.conditions ?? []) as StatusCondition[];
 
 function progressing(rollout: Rollout, status: string, reason: string, message: string): StatusCondition {
-  return { type: "Progressing", status, reason, message, lastUpdateTime: rfc3339(rollout.now_ms) };
+  return { type: "Progressing", status, reason, message, lastUpdateTime: rfc3339(rollout.nowMs) };
 }
 
 /** Updates the Progressing condition after a pause or resume. The progress deadline doesn't run during a pause and is reset on resume. */
 function pauseConditions(rollout: Rollout): StatusCondition[] {
-  const { deployment, now_ms } = rollout;
+  const { deployment, nowMs } = rollout;
   const conditions = conditionsOf(deployment);
   if (!hasDeadline(deployment)) return conditions;
   const current = findCondition(conditions, "Progressing");
   if (current?.reason === TIMED_OUT) return conditions;
   const pausedBefore = current?.reason === "DeploymentPaused";
   if (deployment.spec?.paused && !pausedBefore) {
-    return withCondition(conditions, progressing(rollout, "Unknown", "DeploymentPaused", "Deployment is paused"), now_ms);
+    return withCondition(conditions, progressing(rollout, "Unknown", "DeploymentPaused", "Deployment is paused"), nowMs);
   }
   if (!deployment.spec?.paused && pausedBefore) {
-    return withCondition(conditions, progressing(rollout, "Unknown", "DeploymentResumed", "Deployment is resumed"), now_ms);
+    return withCondition(conditions, progressing(rollout, "Unknown", "DeploymentResumed", "Deployment is resumed"), nowMs);
   }
   return conditions;
 }
@@ -111,13 +111,13 @@ function newSetCondition(rollout: Rollout, before: ReplicaSet | undefined, condi
   if (!name || !hasDeadline(rollout.deployment)) return conditions;
   if (!before) {
     const created = progressing(rollout, "True", "NewReplicaSetCreated", `Created new replica set "${name}"`);
-    return withCondition(conditions, created, rollout.now_ms);
+    return withCondition(conditions, created, rollout.nowMs);
   }
   const current = findCondition(conditions, "Progressing");
   // After a rollback no ReplicaSet is created, but the progress deadline must be reset.
   const rolledBack = current?.reason === NEW_SET_AVAILABLE || current?.reason === TIMED_OUT ? isRollback(rollout) : false;
   if (current && !rolledBack) return conditions;
-  return withCondition(conditions, progressing(rollout, "True", "FoundNewReplicaSet", `Found new replica set "${name}"`), rollout.now_ms);
+  return withCondition(conditions, progressing(rollout, "True", "FoundNewReplicaSet", `Found new replica set "${name}"`), rollout.nowMs);
 }
 
 function isRollback(rollout: Rollout): boolean {

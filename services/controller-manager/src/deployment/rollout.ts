@@ -20,14 +20,14 @@ export const byCreation = (a: ReplicaSet, b: ReplicaSet): number =>
  */
 export class Rollout {
   readonly deployment: Stored<Deployment>;
-  readonly now_ms: number;
+  readonly nowMs: number;
   newSet: ReplicaSet | undefined;
   oldSets: ReplicaSet[];
   private readonly pending = new Map<ReplicaSet["metadata"]["name"], Write>();
 
-  constructor(deployment: Stored<Deployment>, sets: ReplicaSet[], now_ms: number) {
+  constructor(deployment: Stored<Deployment>, sets: ReplicaSet[], nowMs: number) {
     this.deployment = deployment;
-    this.now_ms = now_ms;
+    this.nowMs = nowMs;
     const ordered = [...sets].sort(byCreation);
     this.newSet = ordered.find((set) => runsTemplate(set, deployment));
     this.oldSets = ordered.filter((set) => set !== this.newSet);

@@ -13,13 +13,13 @@ const NO_DEADLINE = 2_147_483_647;
 
 /** Builds the status from the ReplicaSets, with the Available condition. `syncRolloutStatus` adds the Progressing condition. */
 export function calculateStatus(rollout: Rollout, conditions: Conditions): DeploymentStatus {
-  const { deployment, now_ms, allSets } = rollout;
+  const { deployment, nowMs, allSets } = rollout;
   const available = sum(allSets, availableOf);
   const enough = available >= rollout.desired - rollout.maxUnavailable;
   const availability = enough
     ? { status: "True", reason: "MinimumReplicasAvailable", message: "Deployment has minimum availability." }
     : { status: "False", reason: "MinimumReplicasUnavailable", message: "Deployment does not have minimum availability." };
-  const next = withCondition(conditions, { type: "Available", lastUpdateTime: rfc3339(now_ms), ...availability }, now_ms);
+  const next = withCondition(conditions, { type: "Available", lastUpdateTime: rfc3339(nowMs), ...availability }, nowMs);
   const counts = omitEmpty({
     observedGeneration: deployment.metadata.generation,
     replicas: sum(allSets, (s) => s.status?.replicas ?? 0),
@@ -46,16 +46,16 @@ export function isComplete(rollout: Rollout, status: DeploymentStatus | undefine
 
 /** Sets the condition Progressing: the rollout is complete, progresses, or has exceeded its deadline. */
 export function syncRolloutStatus(rollout: Rollout, status: DeploymentStatus): DeploymentStatus {
-  const { deployment, now_ms } = rollout;
+  const { deployment, nowMs } = rollout;
   const before = deployment.status;
   let conditions = (status.conditions ?? []) as Conditions;
   const current = findCondition(conditions, "Progressing");
   const wasComplete = (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === NEW_SET_AVAILABLE;
   const subject = rollout.newSet ? `ReplicaSet "${rollout.newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
   const set = (value: "True" | "False", reason: string, what: string) => {
-    const time = rfc3339(now_ms);
+    const time = rfc3339(nowMs);
     const condition = { type: "Progressing", status: value, reason, message: `${subject} ${what}.`, lastUpdateTime: time };
-    conditions = withCondition(conditions, condition, now_ms);
+    conditions = withCondition(conditions, condition, nowMs);
   };
   if (!hasDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
   else if (!wasComplete) {
@@ -83,7 +83,7 @@ function isProgressing(before: DeploymentStatus | undefined, after: DeploymentSt
 }
 
 function isTimedOut(rollout: Rollout, status: DeploymentStatus): boolean {
-  const left = deadlineLeft_ms(rollout.deployment, status, rollout.now_ms);
+  const left = deadlineLeftMs(rollout.deployment, status, rollout.nowMs);
   const current = findCondition((status.conditions ?? []) as Conditions, "Progressing");
   return current?.reason === TIMED_OUT || (left !== undefined && left < 0);
 }
@@ -94,12 +94,12 @@ export function hasDeadline(deployment: Deployment): boolean {
 }
 
 /** Returns the milliseconds until a rollout without progress exceeds its deadline, or undefined if there is no such rollout. */
-export function deadlineLeft_ms(deployment: Deployment, status: DeploymentStatus, now_ms: number): number | undefined {
+export function deadlineLeftMs(deployment: Deployment, status: DeploymentStatus, nowMs: number): number | undefined {
   const current = findCondition((status.conditions ?? []) as Conditions, "Progressing");
   const seconds = deployment.spec.progressDeadlineSeconds;
   if (seconds === undefined || !hasDeadline(deployment) || !current?.lastUpdateTime) return undefined;
   if (current.reason === NEW_SET_AVAILABLE || current.reason === TIMED_OUT) return undefined;
-  return Date.parse(current.lastUpdateTime) + seconds * 1000 - now_ms;
+  return Date.parse(current.lastUpdateTime) + seconds * 1000 - nowMs;
 }
 
 /** Copies the condition ReplicaFailure from a ReplicaSet that cannot create its pods, for example because of a quota. */
@@ -107,5 +107,5 @@ function withReplicaFailure(rollout: Rollout, conditions: Conditions): Condition
   const failing = (set: ReplicaSet | undefined) => findCondition((set?.status?.conditions ?? []) as Conditions, "ReplicaFailure");
   const replicaFailure = failing(rollout.newSet) ?? rollout.oldSets.map(failing).find((c) => c !== undefined);
   if (!replicaFailure) return withoutCondition(conditions, "ReplicaFailure");
-  return withCondition(conditions, { ...replicaFailure, lastUpdateTime: rfc3339(rollout.now_ms) }, rollout.now_ms);
+  return withCondition(conditions, { ...replicaFailure, lastUpdateTime: rfc3339(rollout.nowMs) }, rollout.nowMs);
 }

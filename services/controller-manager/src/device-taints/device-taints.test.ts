@@ -52,15 +52,15 @@ function cluster(tolerations: Record<string, object[]>) {
   return { ...c, publish, remaining };
 }
 
-const broken = (at_ms: number, effect = "NoExecute") => ({ key: "broken", effect, timeAdded: rfc3339(at_ms) });
+const broken = (atMs: number, effect = "NoExecute") => ({ key: "broken", effect, timeAdded: rfc3339(atMs) });
 const tolerate = (more: object = {}) => [{ key: "broken", operator: "Exists", ...more }];
 
 test("a pod is evicted when its device has a NoExecute taint that its claim doesn't tolerate, or the toleration expires", async () => {
   const c = cluster({ a: [], b: tolerate({ tolerationSeconds: 60 }), c: tolerate(), d: [] });
   await c.run();
   assert.equal(c.remaining(), "a b c d");
-  const added_ms = c.clock.now();
-  await c.publish(slice((name) => [broken(added_ms, name === "d" ? "NoSchedule" : "NoExecute")]));
+  const addedMs = c.clock.now();
+  await c.publish(slice((name) => [broken(addedMs, name === "d" ? "NoSchedule" : "NoExecute")]));
   await c.run();
   assert.equal(c.remaining(), "b c d");
   const [gone] = c.api.all(Pods);
@@ -105,8 +105,8 @@ async function converges(random: Random): Promise<void> {
   for (let step = 0; step < 6; step++) {
     tainted = new Set(NAMES.filter(() => pick(true, false, false)));
     for (const name of tainted) everTainted.add(name);
-    const added_ms = c.clock.now();
-    await c.publish(slice((name) => (tainted.has(name) ? [broken(added_ms)] : [])));
+    const addedMs = c.clock.now();
+    await c.publish(slice((name) => (tainted.has(name) ? [broken(addedMs)] : [])));
     await c.run(pick(10, 1_000, 10_000));
   }
   await c.run(400_000);

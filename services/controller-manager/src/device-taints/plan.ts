@@ -29,14 +29,14 @@ export function planDeviceEviction(
   pod: Pod,
   claims: readonly ResourceClaim[],
   slicesOf: (pool: string) => readonly ResourceSlice[],
-  now_ms: number,
+  nowMs: number,
 ): Eviction {
   if (!pod.spec?.nodeName || isPodTerminal(pod)) return { kind: "stay" };
   const deadlines = claims.flatMap(allocatedDevices).map(({ driver, pool, device, tolerations }) => {
     const offered = newestSlices(slicesOf(poolKey(driver, pool))).flatMap(({ spec }) => spec.devices ?? []);
     const taints = (offered.find(({ name }) => name === device)?.taints ?? []) as Taint[];
-    return toleratedUntil(taints, (tolerations ?? []) as Toleration[], ({ timeAdded }) => (timeAdded ? Date.parse(timeAdded) : now_ms));
+    return toleratedUntil(taints, (tolerations ?? []) as Toleration[], ({ timeAdded }) => (timeAdded ? Date.parse(timeAdded) : nowMs));
   });
-  const at_ms = Math.min(Number.POSITIVE_INFINITY, ...deadlines);
-  return at_ms === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "evict", at_ms: Math.max(at_ms, now_ms) };
+  const atMs = Math.min(Number.POSITIVE_INFINITY, ...deadlines);
+  return atMs === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "evict", atMs: Math.max(atMs, nowMs) };
 }

@@ -48,22 +48,22 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
         const { message } = error as Error;
         const failed = { ...emptyStatus, ...budget.status, disruptionsAllowed: 0 } as BudgetStatus;
         await write(budget, withDisruptionAllowed(failed, clock.now(), message));
-        return { requeueAfter_ms: RETRY_MS };
+        return { requeueAfterMs: RETRY_MS };
       }
     },
   });
 
-  async function sync(budget: PodDisruptionBudget): Promise<{ requeueAfter_ms: number } | undefined> {
+  async function sync(budget: PodDisruptionBudget): Promise<{ requeueAfterMs: number } | undefined> {
     const matching = podsOf(budget);
     if (matching.length === 0) recorder.event(budget, "Normal", "NoPods", "No matching pods found");
     const scale = needsScale(budget) ? await expectedPods(owners, recorder, budget, matching) : 0;
-    const { status, notDeleted, recheck_ms } = planBudget(budget, matching, scale, clock.now());
+    const { status, notDeleted, recheckMs } = planBudget(budget, matching, scale, clock.now());
     const { namespace, name } = budget.metadata;
     for (const pod of notDeleted) {
       recorder.event(pod, "Warning", "NotDeleted", `Pod was expected by PDB ${namespace}/${name} to be deleted but it wasn't`);
     }
     await write(budget, status);
-    return recheck_ms === undefined ? undefined : { requeueAfter_ms: recheck_ms };
+    return recheckMs === undefined ? undefined : { requeueAfterMs: recheckMs };
   }
 
   async function write(budget: PodDisruptionBudget, status: BudgetStatus): Promise<void> {

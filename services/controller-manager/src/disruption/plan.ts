@@ -18,7 +18,7 @@ export interface BudgetPlan {
   /** Pods whose eviction was allowed but did not happen. */
   notDeleted: Pod[];
   /** Time after which the next allowed eviction counts as failed. */
-  recheck_ms?: number;
+  recheckMs?: number;
 }
 
 /**
@@ -33,14 +33,14 @@ export function needsScale({ spec }: PodDisruptionBudget): boolean {
  * Computes the status of a budget.
  * @param scale how many pods the owners of these pods should have; only used if `needsScale` returns true
  */
-export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], scale: number, now_ms: number): BudgetPlan {
+export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], scale: number, nowMs: number): BudgetPlan {
   const expectedPods = needsScale(budget) ? scale : budget.spec?.minAvailable === undefined ? 0 : pods.length;
   const desiredHealthy = desired(budget, expectedPods);
   const { disruptedPods = {}, conditions } = budget.status ?? {};
   const active = pods.filter((pod) => !isPodTerminating(pod));
-  const left_ms = (pod: Stored<Pod>) => Date.parse(disruptedPods[pod.metadata.name] as string) + DELETION_TIMEOUT_MS - now_ms;
-  const awaited = active.filter((pod) => left_ms(pod) > 0);
-  const notDeleted = active.filter((pod) => left_ms(pod) <= 0);
+  const leftMs = (pod: Stored<Pod>) => Date.parse(disruptedPods[pod.metadata.name] as string) + DELETION_TIMEOUT_MS - nowMs;
+  const awaited = active.filter((pod) => leftMs(pod) > 0);
+  const notDeleted = active.filter((pod) => leftMs(pod) <= 0);
   const currentHealthy = active.filter((pod) => isPodReady(pod) && !awaited.includes(pod)).length;
   // A budget without matching pods must not allow the eviction of the first pods that appear.
   const disruptionsAllowed = expectedPods > 0 ? Math.max(0, currentHealthy - desiredHealthy) : 0;
@@ -56,9 +56,9 @@ export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], sca
     ...(conditions ? { conditions } : {}),
   } as BudgetStatus;
   return {
-    status: withDisruptionAllowed(status, now_ms),
+    status: withDisruptionAllowed(status, nowMs),
     notDeleted,
-    ...(awaited.length > 0 ? { recheck_ms: Math.min(...awaited.map(left_ms)) } : {}),
+    ...(awaited.length > 0 ? { recheckMs: Math.min(...awaited.map(leftMs)) } : {}),
   };
 }
 

@@ -17,10 +17,10 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const pod = pods.lister.get(name, namespace);
-      const since_ms = pod && targetSince_ms(pod);
-      if (since_ms === undefined) return undefined;
-      const left_ms = since_ms + STALE_MS - clock.now();
-      if (left_ms > 0) return { requeueAfter_ms: left_ms };
+      const sinceMs = pod && targetSinceMs(pod);
+      if (sinceMs === undefined) return undefined;
+      const leftMs = sinceMs + STALE_MS - clock.now();
+      if (leftMs > 0) return { requeueAfterMs: leftMs };
       assert(pod?.status?.conditions, "a pod with a DisruptionTarget condition has a status");
       const observedGeneration = pod.metadata.generation;
       const conditions = pod.status.conditions.map((each) =>
@@ -32,14 +32,14 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
       return undefined;
     },
   });
-  controller.watch(pods, (pod) => (targetSince_ms(pod) === undefined ? undefined : selfKey(pod)));
+  controller.watch(pods, (pod) => (targetSinceMs(pod) === undefined ? undefined : selfKey(pod)));
 }
 
 /**
  * Returns the time of the DisruptionTarget condition if it can become stale. One set by the kubelet can't, since the kubelet may take
  * arbitrarily long to terminate the pod.
  */
-function targetSince_ms(pod: Stored<Pod>): number | undefined {
+function targetSinceMs(pod: Stored<Pod>): number | undefined {
   const target = findCondition(pod.status?.conditions, "DisruptionTarget");
   const canGoStale = target?.status === "True" && target.reason !== "TerminationByKubelet" && !isPodTerminating(pod) && !isPodTerminal(pod);
   return canGoStale ? Date.parse(target.lastTransitionTime ?? pod.metadata.creationTimestamp) : undefined;

@@ -5,7 +5,7 @@ import { type DependencyGraph, type Item, itemOf, waitsForDependents } from "./g
 import type { OwnerState } from "./plan.ts";
 
 /** How many deleted owners are remembered. All instances of a custom kind may be deleted together with it. */
-const DELETED_MAX = 10_000;
+const MAX_DELETED = 10_000;
 
 export interface OwnerClassifierDeps {
   readonly client: ApiClient;
@@ -33,7 +33,7 @@ export class OwnerClassifier {
   /** Must be called when a watch has reported the deletion of an owner. */
   wasDeleted({ uid, namespace = "" }: Item): void {
     this.deleted.add(`${uid} ${namespace}`);
-    if (this.deleted.size > DELETED_MAX) deleteOldest(this.deleted);
+    if (this.deleted.size > MAX_DELETED) deleteOldest(this.deleted);
   }
 
   /** Returns the state of each owner that the object refers to. */

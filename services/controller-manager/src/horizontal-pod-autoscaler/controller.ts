@@ -14,7 +14,7 @@ export function startAutoscalerController(
   context: Needs<"client" | "informers" | "readPath" | "recorder", "concurrentSyncs" | "horizontalPodAutoscaler">,
 ): void {
   const { client, clock, config } = context;
-  const { syncPeriod_ms, downscaleStabilization_ms: downWindow_ms } = config.horizontalPodAutoscaler;
+  const { syncPeriodMs, downscaleStabilizationMs: downWindowMs } = config.horizontalPodAutoscaler;
   const recorder = context.recorder("horizontal-pod-autoscaler");
   const sources = new AutoscalerSources(context);
   const { autoscalers, scales } = sources;
@@ -33,16 +33,16 @@ export function startAutoscalerController(
         return undefined;
       }
       const autoscaler = mutationCache.latest(cached);
-      const now_ms = clock.now();
-      const read = await sources.read(autoscaler, now_ms);
-      let plan = planAutoscaler({ autoscaler, ...read, history: histories.get(key), downWindow_ms, now_ms });
-      if (plan.resize) plan = planResized(plan, plan.resize, await resize(plan.resize), now_ms);
+      const nowMs = clock.now();
+      const read = await sources.read(autoscaler, nowMs);
+      let plan = planAutoscaler({ autoscaler, ...read, history: histories.get(key), downWindowMs, nowMs });
+      if (plan.resize) plan = planResized(plan, plan.resize, await resize(plan.resize), nowMs);
       if (plan.history) histories.set(key, plan.history);
       record(recorder, autoscaler, plan.events);
       if (!semanticEqual(plan.status, autoscaler.status)) {
         mutationCache.mutation(await client.updateStatus(HorizontalPodAutoscalers, { ...autoscaler, status: plan.status }));
       }
-      return { requeueAfter_ms: syncPeriod_ms };
+      return { requeueAfterMs: syncPeriodMs };
     },
   });
 

@@ -27,7 +27,7 @@ export interface Measured {
   statusReplicas: number;
   tolerance: Tolerance;
   readiness: ReadinessDelays;
-  now_ms: number;
+  nowMs: number;
   /** Returns the resource of a referenced object, such as "ingresses.networking.k8s.io". @throws Error if the kind is unknown */
   resourceOf(apiVersion: string | undefined, kind: string): string;
 }
@@ -107,14 +107,14 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
   const { name, target: metricTarget } = spec;
   const container = containerResource?.container;
   const shown = (milli: number) => quantity(milli, name === "memory" ? "BinarySI" : "DecimalSI");
-  const { pods, readiness, now_ms, specReplicas, tolerance } = target;
+  const { pods, readiness, nowMs, specReplicas, tolerance } = target;
   const status = (current: NonNullable<MetricStatus["resource"]>["current"]): MetricStatus =>
     container === undefined ? { type, resource: { name, current } } : { type, containerResource: { name, container, current } };
   try {
     const values = await source.resource(name, target.namespace, target.selector, container).catch((error) => {
       throw new Error(`unable to get metrics for resource ${name}: ${(error as Error).message}`, { cause: error });
     });
-    const groups = groupPods(pods, values, name, readiness, now_ms);
+    const groups = groupPods(pods, values, name, readiness, nowMs);
     const counted = new Map([...groups.counted].map(([pod, { value }]) => [pod, value]));
     if (metricTarget.averageValue !== undefined) {
       const desired = quantityMilliValue(metricTarget.averageValue);
@@ -157,7 +157,7 @@ async function podsMetric(
   const values = await source.pods(metric.name, target.namespace, target.selector, metric.selector).catch((error) => {
     throw new Error(`unable to get metric ${metric.name}: ${(error as Error).message}`, { cause: error });
   });
-  const groups = groupPods(target.pods, values, undefined, target.readiness, target.now_ms);
+  const groups = groupPods(target.pods, values, undefined, target.readiness, target.nowMs);
   const desired = quantityMilliValue(metricTarget.averageValue);
   const ratioOf = (some: ReadonlyMap<string, number>) => averageOf(some) / desired;
   const replicas = proposeFromPods(target.specReplicas, target.pods, groups, target.tolerance, ratioOf, () => desired);

@@ -6,8 +6,8 @@ import { selectorQuery } from "./selector-query.ts";
 /** One pod's value, in milli-units. */
 export interface PodMetric {
   value: number;
-  at_ms: number;
-  window_ms: number;
+  atMs: number;
+  windowMs: number;
 }
 
 export type PodValues = Map<string, PodMetric>;
@@ -45,7 +45,7 @@ export class MetricsSource {
       const measured = container === undefined ? containers : containers.filter(({ name }) => name === container);
       if (measured.length === 0 || measured.some(({ usage }) => usage[resource] === undefined)) continue;
       const value = measured.reduce((sum, { usage }) => sum + quantityMilliValue(usage[resource]), 0);
-      values.set(metadata.name, { value, at_ms: Date.parse(timestamp), window_ms: parseDuration(window) ?? 0 });
+      values.set(metadata.name, { value, atMs: Date.parse(timestamp), windowMs: parseDuration(window) ?? 0 });
     }
     return values;
   }
@@ -55,8 +55,8 @@ export class MetricsSource {
     const query = { labelSelector: selector, metricLabelSelector: selectorQuery(metricSelector) };
     const items = await this.custom(`namespaces/${namespace}/pods/*/${encodeURIComponent(metric)}`, query);
     const entries = items.map(({ describedObject, timestamp, windowSeconds, value }): [string, PodMetric] => {
-      const window_ms = windowSeconds === undefined ? WINDOW_MS : windowSeconds * 1000;
-      return [describedObject!.name, { value: quantityMilliValue(value), at_ms: Date.parse(timestamp), window_ms }];
+      const windowMs = windowSeconds === undefined ? WINDOW_MS : windowSeconds * 1000;
+      return [describedObject!.name, { value: quantityMilliValue(value), atMs: Date.parse(timestamp), windowMs }];
     });
     return new Map(entries);
   }

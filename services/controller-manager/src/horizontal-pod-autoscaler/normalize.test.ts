@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { type History, type NormalizationInput, normalizeDesiredReplicas } from "./normalize.ts";
 
 const NOW_MS = 10_000_000;
-const ago = (seconds: number, replicas: number) => ({ at_ms: NOW_MS - seconds * 1000, replicas });
+const ago = (seconds: number, replicas: number) => ({ atMs: NOW_MS - seconds * 1000, replicas });
 const none: History = { proposals: [], added: [], removed: [] };
 const input = (over: Partial<NormalizationInput>): NormalizationInput => ({
   current: 5,
@@ -11,8 +11,8 @@ const input = (over: Partial<NormalizationInput>): NormalizationInput => ({
   min: 1,
   max: 100,
   behavior: undefined,
-  downWindow_ms: 300_000,
-  now_ms: NOW_MS,
+  downWindowMs: 300_000,
+  nowMs: NOW_MS,
   ...over,
 });
 const pods = (value: number, periodSeconds = 60) => ({ type: "Pods", value, periodSeconds });

@@ -4,7 +4,7 @@ type Behavior = NonNullable<NonNullable<HorizontalPodAutoscaler["spec"]>["behavi
 type Rules = NonNullable<Behavior["scaleUp"]>;
 
 interface TimestampedReplicas {
-  at_ms: number;
+  atMs: number;
   replicas: number;
 }
 
@@ -27,7 +27,7 @@ export interface NormalizedReplicas {
 }
 
 /** Without a behavior, one step may double the replica count or reach this one, whichever is more. */
-const GROWTH_MIN = 4;
+const MIN_GROWTH = 4;
 /** The longest stabilization window and the longest policy period that validation allows. */
 const HISTORY_MS = 3_600_000;
 const IN_RANGE: ConditionReason = { reason: "DesiredWithinRange", message: "the desired count is within the acceptable range" };
@@ -62,8 +62,8 @@ export interface NormalizationInput {
   max: number;
   behavior: Behavior | undefined;
   /** Value of --horizontal-pod-autoscaler-downscale-stabilization. */
-  downWindow_ms: number;
-  now_ms: number;
+  downWindowMs: number;
+  nowMs: number;
 }
 
 /**
@@ -80,20 +80,17 @@ export function normalizeDesiredReplicas(input: NormalizationInput, history: His
 }
 
 /** Adds an entry and removes those that are too old for any window. */
-export function appendToHistory(entries: TimestampedReplicas[], replicas: number, now_ms: number): TimestampedReplicas[] {
-  return [...entries.filter(({ at_ms }) => at_ms > now_ms - HISTORY_MS), { at_ms: now_ms, replicas }];
+export function appendToHistory(entries: TimestampedReplicas[], replicas: number, nowMs: number): TimestampedReplicas[] {
+  return [...entries.filter(({ atMs }) => atMs > nowMs - HISTORY_MS), { atMs: nowMs, replicas }];
 }
 
-function stabilizeRecommendation(
-  { current, proposed, behavior, downWindow_ms, now_ms }: NormalizationInput,
-  { proposals }: History,
-): number {
-  const since = (window_ms: number) => proposals.filter(({ at_ms }) => at_ms > now_ms - window_ms).map(({ replicas }) => replicas);
-  const window_ms = (rules: Rules | undefined, fallback_ms: number) =>
-    rules?.stabilizationWindowSeconds === undefined ? fallback_ms : rules.stabilizationWindowSeconds * 1000;
-  const highest = Math.max(proposed, ...since(window_ms(behavior?.scaleDown, downWindow_ms)));
+function stabilizeRecommendation({ current, proposed, behavior, downWindowMs, nowMs }: NormalizationInput, { proposals }: History): number {
+  const since = (windowMs: number) => proposals.filter(({ atMs }) => atMs > nowMs - windowMs).map(({ replicas }) => replicas);
+  const windowMs = (rules: Rules | undefined, fallbackMs: number) =>
+    rules?.stabilizationWindowSeconds === undefined ? fallbackMs : rules.stabilizationWindowSeconds * 1000;
+  const highest = Math.max(proposed, ...since(windowMs(behavior?.scaleDown, downWindowMs)));
   if (!behavior) return highest;
-  const lowest = Math.min(proposed, ...since(window_ms(behavior.scaleUp, 0)));
+  const lowest = Math.min(proposed, ...since(windowMs(behavior.scaleUp, 0)));
   // The count only grows as far as all recent recommendations agree, and the same holds when it shrinks.
   return Math.min(Math.max(current, lowest), highest);
 }
@@ -101,23 +98,18 @@ function stabilizeRecommendation(
 type Limited = ConditionReason & { replicas: number };
 
 function withoutPolicies({ current, min, max }: NormalizationInput, stabilized: number): Limited {
-  const growth = Math.max(2 * current, GROWTH_MIN);
+  const growth = Math.max(2 * current, MIN_GROWTH);
   if (stabilized < min) return { replicas: min, ...TOO_FEW };
   if (stabilized > Math.min(max, growth)) return { replicas: Math.min(max, growth), ...(max > growth ? UP_LIMIT : TOO_MANY) };
   return { replicas: stabilized, ...IN_RANGE };
 }
 
-function withPolicies(
-  { current, min, max, now_ms }: NormalizationInput,
-  behavior: Behavior,
-  stabilized: number,
-  history: History,
-): Limited {
+function withPolicies({ current, min, max, nowMs }: NormalizationInput, behavior: Behavior, stabilized: number, history: History): Limited {
   if (stabilized > current) {
-    const limit = Math.max(current, scaleLimit("up", current, behavior.scaleUp, history, now_ms));
+    const limit = Math.max(current, scaleLimit("up", current, behavior.scaleUp, history, nowMs));
     if (stabilized > Math.min(max, limit)) return { replicas: Math.min(max, limit), ...(max > limit ? UP_LIMIT : TOO_MANY) };
   } else if (stabilized < current) {
-    const limit = Math.min(current, scaleLimit("down", current, behavior.scaleDown, history, now_ms));
+    const limit = Math.min(current, scaleLimit("down", current, behavior.scaleDown, history, nowMs));
     if (stabilized < Math.max(min, limit)) return { replicas: Math.max(min, limit), ...(min < limit ? DOWN_LIMIT : TOO_FEW) };
   }
   return { replicas: stabilized, ...IN_RANGE };
@@ -129,11 +121,11 @@ function scaleLimit(
   current: number,
   rules: Rules | undefined,
   { added, removed }: History,
-  now_ms: number,
+  nowMs: number,
 ): number {
   if (rules?.selectPolicy === "Disabled") return current;
   const within = (entries: TimestampedReplicas[], seconds: number) =>
-    entries.filter(({ at_ms }) => at_ms > now_ms - seconds * 1000).reduce((sum, { replicas }) => sum + replicas, 0);
+    entries.filter(({ atMs }) => atMs > nowMs - seconds * 1000).reduce((sum, { replicas }) => sum + replicas, 0);
   const sign = direction === "up" ? 1 : -1;
   const limits = (rules?.policies ?? []).map(({ type, value, periodSeconds }) => {
     const start = current - within(added, periodSeconds) + within(removed, periodSeconds);

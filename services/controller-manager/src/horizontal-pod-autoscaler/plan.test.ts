@@ -20,8 +20,8 @@ const view = (current: number, readings?: Readings): AutoscalerView => ({
   target: { type: Deployments as ResourceType<KubeObject>, scale: scale(current) },
   ...(readings ? { readings } : {}),
   history: undefined,
-  downWindow_ms: 0,
-  now_ms: NOW_MS,
+  downWindowMs: 0,
+  nowMs: NOW_MS,
 });
 
 const cases: [name: string, view: AutoscalerView, resize: string | undefined, conditions: string, events: string][] = [
@@ -94,7 +94,7 @@ test("the result of a resize is in the status and in the history", () => {
   const done = planResized(plan, plan.resize!, undefined, NOW_MS);
   const { currentReplicas, desiredReplicas, currentMetrics, lastScaleTime } = done.status;
   assert.deepEqual([currentReplicas, desiredReplicas, currentMetrics, lastScaleTime], [3, 5, [status], "2026-01-01T00:00:00Z"]);
-  assert.deepEqual(done.history!.added, [{ at_ms: NOW_MS, replicas: 2 }]);
+  assert.deepEqual(done.history!.added, [{ atMs: NOW_MS, replicas: 2 }]);
   assert.deepEqual(done.events, [{ type: "Normal", reason: "SuccessfulRescale", message: "New size: 5; reason: cpu above target" }]);
   const failed = planResized(plan, plan.resize!, "forbidden", NOW_MS);
   assert.deepEqual([failed.status.desiredReplicas, failed.status.lastScaleTime, failed.history!.added], [undefined, undefined, []]);

@@ -20,8 +20,8 @@ export interface AutoscalerView {
   /** Undefined if this manager sees the autoscaler for the first time. */
   history: History | undefined;
   /** Value of --horizontal-pod-autoscaler-downscale-stabilization. */
-  downWindow_ms: number;
-  now_ms: number;
+  downWindowMs: number;
+  nowMs: number;
 }
 
 export interface Resize {
@@ -56,8 +56,8 @@ export function planByReplicaCount(
 
 /** Plans one reconciliation of an autoscaler. The conditions and events have upstream's text. */
 export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
-  const { autoscaler, target, readings, now_ms } = view;
-  const draft = new StatusBuilder(autoscaler.status, now_ms);
+  const { autoscaler, target, readings, nowMs } = view;
+  const draft = new StatusBuilder(autoscaler.status, nowMs);
   if ("failure" in target) {
     const message = `the HPA controller was unable to get the target's current scale: ${target.failure}`;
     draft.warn("FailedGetScale", target.failure);
@@ -67,7 +67,7 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
   const message = "the HPA controller was able to get the target's current scale";
   draft.setCondition("AbleToScale", true, { reason: "SucceededGetScale", message });
   const current = sizeOf(target);
-  const history = view.history ?? { proposals: [{ at_ms: now_ms, replicas: current }], added: [], removed: [] };
+  const history = view.history ?? { proposals: [{ atMs: nowMs, replicas: current }], added: [], removed: [] };
   const bySize = planByReplicaCount(autoscaler, current);
   if (bySize?.kind === "disabled") {
     const why = "scaling is disabled since the replica count of the target is zero";
@@ -79,11 +79,11 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
   assert(readings, "metrics are read unless the replica count alone decides");
   const recommendation = computeReplicasForMetrics(draft, readings, current);
   if (!recommendation) return planOf(draft, history);
-  const { downWindow_ms } = view;
+  const { downWindowMs } = view;
   const { minReplicas: min = 1, maxReplicas: max, behavior } = autoscaler.spec;
   const { replicas: proposed, name, statuses } = recommendation;
-  const { replicas, able, limited } = normalizeDesiredReplicas({ current, proposed, min, max, behavior, downWindow_ms, now_ms }, history);
-  const next = { ...history, proposals: appendToHistory(history.proposals, proposed, now_ms) };
+  const { replicas, able, limited } = normalizeDesiredReplicas({ current, proposed, min, max, behavior, downWindowMs, nowMs }, history);
+  const next = { ...history, proposals: appendToHistory(history.proposals, proposed, nowMs) };
   draft.setCondition("AbleToScale", true, able);
   draft.setCondition("ScalingLimited", limited.status === "True", limited);
   if (replicas !== current) {
@@ -106,11 +106,11 @@ export function planResized(
   { status, events, history }: AutoscalerPlan,
   resize: Resize,
   failure: string | undefined,
-  now_ms: number,
+  nowMs: number,
 ): AutoscalerPlan {
   const { target, replicas, reason, statuses } = resize;
   const current = sizeOf(target);
-  const draft = new StatusBuilder(status, now_ms);
+  const draft = new StatusBuilder(status, nowMs);
   if (failure !== undefined) {
     const message = `the HPA controller was unable to update the target scale: ${failure}`;
     draft.warn("FailedRescale", `New size: ${replicas}; reason: ${reason}; error: ${failure}`);
@@ -123,8 +123,8 @@ export function planResized(
   draft.setReplicas(current, replicas, statuses);
   const [direction, change] = replicas > current ? (["added", replicas - current] as const) : (["removed", current - replicas] as const);
   return {
-    status: { ...draft.status, lastScaleTime: rfc3339(now_ms) },
+    status: { ...draft.status, lastScaleTime: rfc3339(nowMs) },
     events: [...events, normal("SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`)],
-    history: history && { ...history, [direction]: appendToHistory(history[direction], change, now_ms) },
+    history: history && { ...history, [direction]: appendToHistory(history[direction], change, nowMs) },
   };
 }

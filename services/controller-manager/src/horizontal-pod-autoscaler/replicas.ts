@@ -19,9 +19,9 @@ export interface Tolerance {
 
 export interface ReadinessDelays {
   /** During this time after a pod's start, its CPU usage only counts if the pod was ready for the whole measurement window. */
-  cpuInitialization_ms: number;
+  cpuInitializationMs: number;
   /** A pod that became unready within this time after its start counts as never having been ready. */
-  initialDelay_ms: number;
+  initialDelayMs: number;
 }
 
 /** The number of replicas that a metric of the pods needs. `average` is in milli-units. */
@@ -78,7 +78,7 @@ export function groupPods(
   values: PodValues,
   resource: string | undefined,
   readiness: ReadinessDelays,
-  now_ms: number,
+  nowMs: number,
 ): Groups {
   const groups: Groups = { ready: 0, unready: [], missing: [], counted: new Map() };
   for (const pod of pods) {
@@ -87,7 +87,7 @@ export function groupPods(
     if (isPodTerminating(pod) || pod.status?.phase === "Failed") continue;
     if (pod.status?.phase === "Pending") groups.unready.push(name);
     else if (!value) groups.missing.push(name);
-    else if (resource === "cpu" && isWarmingUp(pod, value, readiness, now_ms)) groups.unready.push(name);
+    else if (resource === "cpu" && isWarmingUp(pod, value, readiness, nowMs)) groups.unready.push(name);
     else {
       groups.ready++;
       groups.counted.set(name, value);
@@ -96,13 +96,13 @@ export function groupPods(
   return groups;
 }
 
-function isWarmingUp({ status }: Pod, { at_ms, window_ms }: PodMetric, readiness: ReadinessDelays, now_ms: number): boolean {
+function isWarmingUp({ status }: Pod, { atMs, windowMs }: PodMetric, readiness: ReadinessDelays, nowMs: number): boolean {
   const ready = findCondition(status?.conditions, "Ready");
   if (!ready || !status?.startTime) return true;
-  const start_ms = Date.parse(status.startTime);
-  const changed_ms = Date.parse(ready.lastTransitionTime ?? status.startTime);
-  if (start_ms + readiness.cpuInitialization_ms > now_ms) return ready.status === "False" || at_ms < changed_ms + window_ms;
-  return ready.status === "False" && start_ms + readiness.initialDelay_ms > changed_ms;
+  const startMs = Date.parse(status.startTime);
+  const changedMs = Date.parse(ready.lastTransitionTime ?? status.startTime);
+  if (startMs + readiness.cpuInitializationMs > nowMs) return ready.status === "False" || atMs < changedMs + windowMs;
+  return ready.status === "False" && startMs + readiness.initialDelayMs > changedMs;
 }
 
 /**

@@ -45,11 +45,11 @@ export class AutoscalerSources {
   /** Reads the target, and the metrics if they are needed. */
   async read(
     autoscaler: Stored<HorizontalPodAutoscaler>,
-    now_ms: number,
+    nowMs: number,
   ): Promise<{ target: Target | { failure: string }; readings?: Readings }> {
     const target = await this.targetOf(autoscaler).catch((error) => ({ failure: (error as Error).message }));
     if ("failure" in target || planByReplicaCount(autoscaler, sizeOf(target))) return { target };
-    return { target, readings: await this.readMetrics(autoscaler, target.scale, now_ms) };
+    return { target, readings: await this.readMetrics(autoscaler, target.scale, nowMs) };
   }
 
   private async targetOf({ metadata, spec }: Stored<HorizontalPodAutoscaler>): Promise<Target> {
@@ -59,7 +59,7 @@ export class AutoscalerSources {
     return { type, scale: await this.scales.get(type, metadata.namespace, name) };
   }
 
-  private async readMetrics(autoscaler: Stored<HorizontalPodAutoscaler>, scale: Scale, now_ms: number): Promise<Readings> {
+  private async readMetrics(autoscaler: Stored<HorizontalPodAutoscaler>, scale: Scale, nowMs: number): Promise<Readings> {
     const key = objectKey(autoscaler.metadata);
     const { namespace } = autoscaler.metadata;
     const selector = scale.status.selector ?? "";
@@ -82,10 +82,10 @@ export class AutoscalerSources {
       statusReplicas: scale.status.replicas,
       tolerance: toleranceOf(autoscaler, this.settings.tolerance),
       readiness: {
-        cpuInitialization_ms: this.settings.cpuInitializationPeriod_ms,
-        initialDelay_ms: this.settings.initialReadinessDelay_ms,
+        cpuInitializationMs: this.settings.cpuInitializationPeriodMs,
+        initialDelayMs: this.settings.initialReadinessDelayMs,
       },
-      now_ms,
+      nowMs,
       resourceOf: (apiVersion, kind) => this.resourceOf(apiVersion, kind),
     };
     const metrics = (autoscaler.spec.metrics ?? []).map((metric) => measure(metric, target, this.metrics).catch(asReading));

@@ -10,16 +10,16 @@ type ConditionType = "AbleToScale" | "ScalingActive" | "ScalingLimited";
 export class StatusBuilder {
   status: Status;
   readonly events: PendingEvent[] = [];
-  private readonly now_ms: number;
+  private readonly nowMs: number;
 
-  constructor(status: Status | undefined, now_ms: number) {
+  constructor(status: Status | undefined, nowMs: number) {
     this.status = { ...status } as Status;
-    this.now_ms = now_ms;
+    this.nowMs = nowMs;
   }
 
   setCondition(type: ConditionType, value: boolean, { reason, message }: ConditionReason): void {
     const next = { type, status: value ? "True" : "False", reason, message };
-    this.status = { ...this.status, conditions: replaceCondition(this.status.conditions, next, this.now_ms) };
+    this.status = { ...this.status, conditions: replaceCondition(this.status.conditions, next, this.nowMs) };
   }
 
   warn(reason: string, message: string): void {

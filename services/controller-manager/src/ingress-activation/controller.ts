@@ -35,7 +35,7 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
   const classes = informers.informer(IngressClasses);
   /** The informers for Gateways and their classes, which only exist while their CustomResourceDefinitions do. */
   const custom = new Map<string, { informer: Informer<KubeObject>; unwatch(): void }>();
-  let unusedSince_ms: number | undefined;
+  let unusedSinceMs: number | undefined;
 
   /** Returns an object that needs the proxy. */
   const findConsumer = (): KubeObject | undefined => {
@@ -52,11 +52,11 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
       const deployment = deployments.lister.get(NAME, NAMESPACE);
       if (!deployment) return;
       const consumer = findConsumer();
-      if (consumer) unusedSince_ms = undefined;
-      else unusedSince_ms ??= clock.monotonic();
-      const step = planActivation(deployment, unusedSince_ms === undefined ? undefined : clock.monotonic() - unusedSince_ms);
+      if (consumer) unusedSinceMs = undefined;
+      else unusedSinceMs ??= clock.monotonic();
+      const step = planActivation(deployment, unusedSinceMs === undefined ? undefined : clock.monotonic() - unusedSinceMs);
       if (step.kind === "none") return;
-      if (step.kind === "wait") return { requeueAfter_ms: step.rest_ms };
+      if (step.kind === "wait") return { requeueAfterMs: step.restMs };
       await client.update(Deployments, { ...deployment, spec: { ...deployment.spec, replicas: step.replicas } });
       const { kind, metadata } = consumer ?? { metadata: {} };
       const why = consumer ? `${kind} ${metadata.namespace}/${metadata.name} needs it` : "no Ingress and no Gateway is left that needs it";

@@ -8,14 +8,14 @@ export const REPLICAS_IN_USE = "flotilla.dev/replicas-in-use";
 /** How long the Deployment keeps running after the last object has been deleted, because manifests are often deleted and reapplied. */
 export const LINGER_MS = 60_000;
 
-export type ActivationStep = { kind: "none" } | { kind: "wait"; rest_ms: number } | { kind: "scale"; replicas: number };
+export type ActivationStep = { kind: "none" } | { kind: "wait"; restMs: number } | { kind: "scale"; replicas: number };
 
-/** @param unused_ms for how long nothing has needed the Deployment; undefined if something does */
-export function planActivation({ metadata, spec }: Deployment, unused_ms: number | undefined): ActivationStep {
+/** @param unusedMs for how long nothing has needed the Deployment; undefined if something does */
+export function planActivation({ metadata, spec }: Deployment, unusedMs: number | undefined): ActivationStep {
   const inUse = Number(metadata.annotations?.[REPLICAS_IN_USE]);
   if (!Number.isInteger(inUse) || inUse < 1) return { kind: "none" };
   const replicas = spec?.replicas ?? 1;
-  if (unused_ms === undefined) return replicas === 0 ? { kind: "scale", replicas: inUse } : { kind: "none" };
+  if (unusedMs === undefined) return replicas === 0 ? { kind: "scale", replicas: inUse } : { kind: "none" };
   if (replicas === 0) return { kind: "none" };
-  return unused_ms < LINGER_MS ? { kind: "wait", rest_ms: LINGER_MS - unused_ms } : { kind: "scale", replicas: 0 };
+  return unusedMs < LINGER_MS ? { kind: "wait", restMs: LINGER_MS - unusedMs } : { kind: "scale", replicas: 0 };
 }

@@ -19,36 +19,36 @@ function withJobCondition(
   type: string,
   status: "True" | "False",
   why: Omit<Outcome, "success">,
-  now_ms: number,
+  nowMs: number,
 ): Conditions {
   const { reason, message } = why;
   const old = findCondition(conditions, type);
   if (old ? old.status === status && old.reason === reason && old.message === message : status === "False") return conditions;
-  const time = rfc3339(now_ms);
+  const time = rfc3339(nowMs);
   const next = { type, status, reason, message, lastProbeTime: time, lastTransitionTime: time };
   return old ? conditions.map((each) => (each === old ? next : each)) : [...conditions, next];
 }
 
 /** Updates the Suspended condition. startTime is removed during a suspension and set again on resume, which resets the deadline. */
-export function withSuspension(status: JobStatus, suspended: boolean, now_ms: number): JobStatus {
+export function withSuspension(status: JobStatus, suspended: boolean, nowMs: number): JobStatus {
   const [reason, message] = suspended ? ["JobSuspended", "Job suspended"] : ["JobResumed", "Job resumed"];
   const before = status.conditions ?? [];
-  const conditions = withJobCondition(before, "Suspended", suspended ? "True" : "False", { reason, message }, now_ms);
+  const conditions = withJobCondition(before, "Suspended", suspended ? "True" : "False", { reason, message }, nowMs);
   if (conditions === before) return status;
   const { startTime: _, ...rest } = status;
-  return { ...rest, conditions, ...(suspended ? {} : { startTime: rfc3339(now_ms) }) };
+  return { ...rest, conditions, ...(suspended ? {} : { startTime: rfc3339(nowMs) }) };
 }
 
 /**
  * Adds the interim condition (SuccessCriteriaMet or FailureTarget) that applies while the Job's pods are still being terminated and
  * counted.
  */
-export function withInterimCondition(status: JobStatus, outcome: Outcome, now_ms: number): JobStatus {
+export function withInterimCondition(status: JobStatus, outcome: Outcome, nowMs: number): JobStatus {
   const type = outcome.success ? "SuccessCriteriaMet" : "FailureTarget";
-  return { ...status, conditions: withJobCondition(status.conditions ?? [], type, "True", outcome, now_ms) };
+  return { ...status, conditions: withJobCondition(status.conditions ?? [], type, "True", outcome, nowMs) };
 }
 
-export function withFinishedCondition(status: JobStatus, outcome: Outcome, now_ms: number): JobStatus {
-  const conditions = withJobCondition(status.conditions ?? [], outcome.success ? "Complete" : "Failed", "True", outcome, now_ms);
-  return { ...status, conditions, ...(outcome.success ? { completionTime: rfc3339(now_ms) } : {}) };
+export function withFinishedCondition(status: JobStatus, outcome: Outcome, nowMs: number): JobStatus {
+  const conditions = withJobCondition(status.conditions ?? [], outcome.success ? "Complete" : "Failed", "True", outcome, nowMs);
+  return { ...status, conditions, ...(outcome.success ? { completionTime: rfc3339(nowMs) } : {}) };
 }

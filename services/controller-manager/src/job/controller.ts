@@ -8,7 +8,7 @@ import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { PodControl } from "../shared/pod-control.ts";
 import { isFinished, isManagedElsewhere } from "./conditions.ts";
 import { startOrphanRelease } from "./orphans.ts";
-import { deadlineLeft_ms } from "./outcome.ts";
+import { deadlineLeftMs } from "./outcome.ts";
 import { changePods } from "./pod-changes.ts";
 import { JobPodControl } from "./pod-work.ts";
 import { TRACKING_FINALIZER } from "./pods.ts";
@@ -17,7 +17,7 @@ import { JobView } from "./view.ts";
 
 /** Pods of a Job often finish together. This delay batches them into one reconciliation. */
 const BATCH_MS = 100;
-const RETRY = { initial_ms: 1_000, max_ms: 60_000 };
+const RETRY = { initialMs: 1_000, maxMs: 60_000 };
 
 /** Runs pods until each Job is complete, and counts their successes and failures. */
 export function startJobController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
@@ -51,27 +51,27 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
       const changes = await changePods(work, key, view, current);
       const complete = await progress.record(key, view, work, changes);
       if (!complete) controller.queue.add(key);
-      const left_ms = deadlineLeft_ms(view);
+      const leftMs = deadlineLeftMs(view);
       // The backoff after an error may extend past the Job's deadline.
-      if (changes.error && left_ms !== undefined && left_ms > 0) controller.queue.addAfter(key, left_ms);
+      if (changes.error && leftMs !== undefined && leftMs > 0) controller.queue.addAfter(key, leftMs);
       if (changes.error) throw changes.error;
-      const waits = [changes.wait_ms, left_ms].filter((wait_ms) => wait_ms !== undefined);
-      return waits.length === 0 ? undefined : { requeueAfter_ms: Math.max(BATCH_MS, Math.min(...waits)) };
+      const waits = [changes.waitMs, leftMs].filter((waitMs) => waitMs !== undefined);
+      return waits.length === 0 ? undefined : { requeueAfterMs: Math.max(BATCH_MS, Math.min(...waits)) };
     },
   });
 
   jobs.subscribe({ delete: (job) => podControl.forget(objectKey(job.metadata)) });
   const isSameSpec = (job: Job, old: Job) => job.metadata.generation === old.metadata.generation;
   controller.watch(jobs, selfKey, { changed: (job, old) => !isSameSpec(job, old) });
-  controller.watch(jobs, selfKey, { on: ["update"], changed: isSameSpec, debounce_ms: BATCH_MS });
+  controller.watch(jobs, selfKey, { on: ["update"], changed: isSameSpec, debounceMs: BATCH_MS });
   const adopts = (job: Job, pod: Pod) => !isFinished(job) && matchesLabelSelector(job.spec?.selector, pod.metadata.labels);
-  controller.watch(pods, claimantKeys(Jobs, jobs.lister, adopts), { debounce_ms: BATCH_MS });
+  controller.watch(pods, claimantKeys(Jobs, jobs.lister, adopts), { debounceMs: BATCH_MS });
   startOrphanRelease(context, jobs, pods, work);
 }
 
 /** Sets startTime with the first pod and after each suspension, so that suspended time doesn't count towards the deadline. */
-function withStartTime(job: Stored<Job>, now_ms: number): Stored<Job> {
+function withStartTime(job: Stored<Job>, nowMs: number): Stored<Job> {
   const resumes = isConditionTrue(job.status?.conditions, "Suspended");
   if (job.spec?.suspend || (job.status?.startTime && !resumes)) return job;
-  return { ...job, status: { ...job.status, startTime: rfc3339(now_ms) } };
+  return { ...job, status: { ...job.status, startTime: rfc3339(nowMs) } };
 }

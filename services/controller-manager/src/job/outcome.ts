@@ -49,8 +49,8 @@ function byLimits(view: JobView): Outcome | undefined {
   if (backoffLimit !== undefined && (failed > backoffLimit || pastBackoffLimitOnFailure(job, pods, backoffLimit))) {
     return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
   }
-  const left_ms = deadlineLeft_ms(view);
-  return left_ms !== undefined && left_ms <= 0 ? failure("DeadlineExceeded", "Job was active longer than specified deadline") : undefined;
+  const leftMs = deadlineLeftMs(view);
+  return leftMs !== undefined && leftMs <= 0 ? failure("DeadlineExceeded", "Job was active longer than specified deadline") : undefined;
 }
 
 /** With the restart policy OnFailure the pod itself never fails, so the restarts of its containers count instead. */
@@ -62,10 +62,10 @@ function pastBackoffLimitOnFailure({ spec }: Job, pods: Pod[], backoffLimit: num
 }
 
 /** Returns the milliseconds until activeDeadlineSeconds have passed, or undefined if the Job has no deadline or is suspended. */
-export function deadlineLeft_ms({ job: { spec, status }, now_ms }: JobView): number | undefined {
+export function deadlineLeftMs({ job: { spec, status }, nowMs }: JobView): number | undefined {
   const seconds = spec?.activeDeadlineSeconds;
   if (seconds === undefined || !status?.startTime || spec?.suspend) return undefined;
-  return Date.parse(status.startTime) + Number(seconds) * 1000 - now_ms;
+  return Date.parse(status.startTime) + Number(seconds) * 1000 - nowMs;
 }
 
 function byFailedIndexes({ job, completions, failedIndexes, succeededIndexes }: JobView): Outcome | undefined {

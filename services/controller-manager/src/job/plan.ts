@@ -1,6 +1,6 @@
 import type { Pod, Stored } from "@flotilla/api";
 import { pickYoungest } from "../replicaset/ranking.ts";
-import { waitAfter_ms, waitAtIndex_ms } from "./backoff.ts";
+import { waitAfterMs, waitAtIndexMs } from "./backoff.ts";
 import { isTerminatingActive, replacesOnlyFailed } from "./pods.ts";
 import type { JobView } from "./view.ts";
 
@@ -13,19 +13,19 @@ export interface PodPlan {
   /** One entry for each new pod: its completion index, or undefined if the Job is not indexed. */
   create: (number | undefined)[];
   /** Remaining failure backoff before pods can be created. */
-  wait_ms?: number;
+  waitMs?: number;
 }
 
 export function planPods(view: JobView): PodPlan {
-  const { job, active, now_ms } = view;
+  const { job, active, nowMs } = view;
   const desired = job.spec?.suspend ? 0 : desiredActive(view);
   const remove = surplus(view, Math.max(0, active.length - desired)).slice(0, job.spec?.suspend ? undefined : BURST_PODS);
   if (remove.length > 0) return { remove, create: [] };
   const missing = Math.min(desired - active.length - (replacesOnlyFailed(job) ? view.terminating : 0), BURST_PODS);
   if (missing <= 0) return { remove: [], create: [] };
   if (view.failedIndexes) return planByIndex(view, missing);
-  const wait_ms = waitAfter_ms(view.streak, now_ms);
-  if (wait_ms > 0) return { remove: [], create: [], wait_ms };
+  const waitMs = waitAfterMs(view.streak, nowMs);
+  if (waitMs > 0) return { remove: [], create: [], waitMs };
   return { remove: [], create: view.indexed ? pendingIndexes(view, missing) : Array(missing).fill(undefined) };
 }
 
@@ -67,9 +67,9 @@ function pendingIndexes(view: JobView, count: number): number[] {
 function planByIndex(view: JobView, count: number): PodPlan {
   const waits = pendingIndexes(view, count).map((index) => ({
     index,
-    wait_ms: waitAtIndex_ms(view.awaitingSuccessor.get(index), view.now_ms),
+    waitMs: waitAtIndexMs(view.awaitingSuccessor.get(index), view.nowMs),
   }));
-  const later = waits.filter(({ wait_ms }) => wait_ms > 0).map(({ wait_ms }) => wait_ms);
-  const create = waits.filter(({ wait_ms }) => wait_ms === 0).map(({ index }) => index);
-  return { remove: [], create, ...(later.length > 0 ? { wait_ms: Math.min(...later) } : {}) };
+  const later = waits.filter(({ waitMs }) => waitMs > 0).map(({ waitMs }) => waitMs);
+  const create = waits.filter(({ waitMs }) => waitMs === 0).map(({ index }) => index);
+  return { remove: [], create, ...(later.length > 0 ? { waitMs: Math.min(...later) } : {}) };
 }

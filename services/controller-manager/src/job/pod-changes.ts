@@ -13,7 +13,7 @@ export interface PodChanges {
   terminating: number;
   outcome?: Outcome | undefined;
   status: JobStatus;
-  wait_ms?: number | undefined;
+  waitMs?: number | undefined;
   error?: unknown;
 }
 
@@ -22,7 +22,7 @@ export interface PodChanges {
  * @param current whether the cache shows all pods that were created and deleted before
  */
 export async function changePods(work: JobPodControl, key: string, view: JobView, current: boolean): Promise<PodChanges> {
-  const { job, now_ms } = view;
+  const { job, nowMs } = view;
   const status = job.status ?? {};
   const counts = { active: view.active.length, ready: view.ready, terminating: view.terminating };
   const outcome = earlyOutcome(view);
@@ -43,8 +43,8 @@ export async function changePods(work: JobPodControl, key: string, view: JobView
   const left = without(counts, deleted);
   const active = left.active + createdCount;
   const done = isDone(view, active);
-  const next = done ? status : withSuspension(status, job.spec?.suspend === true, now_ms);
-  return { ...left, active, outcome: done, status: next, wait_ms: plan.wait_ms, error };
+  const next = done ? status : withSuspension(status, job.spec?.suspend === true, nowMs);
+  return { ...left, active, outcome: done, status: next, waitMs: plan.waitMs, error };
 }
 
 function without(counts: Pick<PodChanges, "active" | "ready" | "terminating">, deleted: Pod[]): typeof counts {

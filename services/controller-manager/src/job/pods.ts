@@ -5,7 +5,7 @@ export const TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";
 export const COMPLETION_INDEX = "batch.kubernetes.io/job-completion-index";
 export const FAILURES = "batch.kubernetes.io/job-index-failure-count";
 export const IGNORED_FAILURES = "batch.kubernetes.io/job-index-ignored-failure-count";
-const INT32_MAX = 2 ** 31 - 1;
+const MAX_INT32 = 2 ** 31 - 1;
 
 export const isTracked = (pod: Pod): boolean => pod.metadata.finalizers?.includes(TRACKING_FINALIZER) ?? false;
 export const isIndexed = (job: Job): boolean => job.spec?.completionMode === "Indexed";
@@ -36,21 +36,21 @@ export function completionIndex(pod: Pod, job: Job): number | undefined {
 /** Returns a failure count that a pod inherited from earlier pods with the same index, or 0 if the annotation is invalid. */
 export function inheritedCount(pod: Pod, annotation: typeof FAILURES | typeof IGNORED_FAILURES): number {
   const text = pod.metadata.annotations?.[annotation] ?? "";
-  return /^\d+$/.test(text) && Number(text) <= INT32_MAX ? Number(text) : 0;
+  return /^\d+$/.test(text) && Number(text) <= MAX_INT32 ? Number(text) : 0;
 }
 
 /** Returns a pod's finish time: when its last container terminated, or else when it became unready, or else when it was deleted. */
-export function finishedAt_ms(pod: Stored<Pod>): number {
+export function finishedAtMs(pod: Stored<Pod>): number {
   const ready = findCondition(pod.status?.conditions, "Ready");
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, creationTimestamp } = pod.metadata;
   const notReadySince = ready?.status === "False" ? ready.lastTransitionTime : undefined;
-  const deleted_ms = deletionTimestamp ? Date.parse(deletionTimestamp) - Number(deletionGracePeriodSeconds) * 1000 : undefined;
+  const deletedMs = deletionTimestamp ? Date.parse(deletionTimestamp) - Number(deletionGracePeriodSeconds) * 1000 : undefined;
   return (
-    containersFinishedAt_ms(pod) ?? (notReadySince ? Date.parse(notReadySince) : undefined) ?? deleted_ms ?? Date.parse(creationTimestamp)
+    containersFinishedAtMs(pod) ?? (notReadySince ? Date.parse(notReadySince) : undefined) ?? deletedMs ?? Date.parse(creationTimestamp)
   );
 }
 
-function containersFinishedAt_ms({ spec, status }: Pod): number | undefined {
+function containersFinishedAtMs({ spec, status }: Pod): number | undefined {
   const sidecars = new Set((spec?.initContainers ?? []).filter(isSidecar).map(({ name }) => name));
   const longRunning = [
     ...(status?.containerStatuses ?? []),

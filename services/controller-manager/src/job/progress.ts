@@ -44,7 +44,7 @@ export class JobProgress {
   async record(key: string, view: JobView, work: JobPodControl, changes: PodChanges): Promise<boolean> {
     const { active, ready, terminating, outcome } = changes;
     const count = countPods(view, { ...changes.status, active, ready, terminating }, outcome);
-    const decided = outcome ? withInterimCondition(count.status, outcome, view.now_ms) : count.status;
+    const decided = outcome ? withInterimCondition(count.status, outcome, view.nowMs) : count.status;
     let job = await this.write(view.job, decided);
     this.streaks.set(key, view.streak);
     this.recordSuspensionEvent(view.job, job);
@@ -54,7 +54,7 @@ export class JobProgress {
     const cleaned = cleanUncountedPods(job.status ?? decided, withFinalizer);
     const uncounted = Object.keys(cleaned.uncountedTerminatedPods ?? {}).length > 0;
     const finalOutcome = outcome && count.all && !uncounted && terminating === 0 ? outcome : undefined;
-    job = await this.write(job, finalOutcome ? withFinishedCondition(cleaned, finalOutcome, view.now_ms) : cleaned);
+    job = await this.write(job, finalOutcome ? withFinishedCondition(cleaned, finalOutcome, view.nowMs) : cleaned);
     if (finalOutcome) this.recordFinishedEvent(job, finalOutcome);
     if (error) throw error;
     return count.all;

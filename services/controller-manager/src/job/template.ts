@@ -7,7 +7,7 @@ import type { JobView } from "./view.ts";
 
 const INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
 /** generateName appends five characters, and a pod's name should fit into a hostname of 63. */
-const PREFIX_CHARS_MAX = 58;
+const MAX_PREFIX_CHARS = 58;
 
 /**
  * Creates a Job's pod. In an indexed Job, the pod gets its index as an annotation, a label, its hostname and an environment
@@ -39,7 +39,7 @@ export function podOf(view: JobView, index: number | undefined): Pod {
     },
   });
   const suffix = `-${index}-`;
-  pod.metadata.generateName = name.slice(0, PREFIX_CHARS_MAX - suffix.length) + suffix;
+  pod.metadata.generateName = name.slice(0, MAX_PREFIX_CHARS - suffix.length) + suffix;
   return pod;
 }
 

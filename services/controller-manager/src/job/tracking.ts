@@ -7,7 +7,7 @@ import type { JobView } from "./view.ts";
 export type JobStatus = NonNullable<Job["status"]>;
 
 /** Limits the list of uids in the status to 20 KB, and the duration of one reconciliation. */
-const UNCOUNTED_MAX = 500;
+const MAX_UNCOUNTED = 500;
 
 /**
  * A finished pod is counted in three steps, so that it is counted exactly once even after a crash between them:
@@ -32,7 +32,7 @@ export function countPods(view: JobView, status: JobStatus, outcome: Outcome | u
   const release: Stored<Pod>[] = [];
   const removable = tracked.filter((pod) => isRemovable(view, pod, outcome));
   for (const pod of removable) {
-    if (succeeded.size + failed.size >= UNCOUNTED_MAX || release.length >= UNCOUNTED_MAX) break;
+    if (succeeded.size + failed.size >= MAX_UNCOUNTED || release.length >= MAX_UNCOUNTED) break;
     release.push(pod);
     const uid = pod.metadata.uid;
     if (pod.status?.phase === "Succeeded") {

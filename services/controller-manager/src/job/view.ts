@@ -5,7 +5,7 @@ import { IndexSet } from "./indexes.ts";
 import {
   completionIndex,
   FAILURES,
-  finishedAt_ms,
+  finishedAtMs,
   IGNORED_FAILURES,
   inheritedCount,
   isFailed,
@@ -21,7 +21,7 @@ import {
 export class JobView {
   readonly job: Stored<Job>;
   readonly pods: Stored<Pod>[];
-  readonly now_ms: number;
+  readonly nowMs: number;
   readonly completions: number | undefined;
   readonly active: Stored<Pod>[];
   readonly ready: number;
@@ -39,10 +39,10 @@ export class JobView {
   /** For each index, the failed pod whose successor has not been created yet. The successor inherits its number of failures. */
   readonly awaitingSuccessor = new Map<number, Stored<Pod>>();
 
-  constructor(job: Stored<Job>, pods: Stored<Pod>[], streak: FailureStreak, now_ms: number) {
+  constructor(job: Stored<Job>, pods: Stored<Pod>[], streak: FailureStreak, nowMs: number) {
     this.job = job;
     this.pods = pods;
-    this.now_ms = now_ms;
+    this.nowMs = nowMs;
     this.indexed = isIndexed(job);
     this.completions = job.spec?.completions;
     this.active = pods.filter(isPodActive);
@@ -92,7 +92,7 @@ export class JobView {
       const index = this.indexOf(pod);
       if (index === undefined) continue;
       const other = this.awaitingSuccessor.get(index);
-      const isLater = !other || (count(other) <= count(pod) && finishedAt_ms(other) <= finishedAt_ms(pod));
+      const isLater = !other || (count(other) <= count(pod) && finishedAtMs(other) <= finishedAtMs(pod));
       if (!resolved.has(index) && isLater) this.awaitingSuccessor.set(index, pod);
     }
   }

@@ -41,8 +41,8 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
       const current = await writeConditions(client, namespace, conditions);
       if (!current) return;
       if (failures.length > 0 || remaining.some((r) => r.count > 0))
-        return { requeueAfter_ms: requeueDelay_ms(namespace.metadata.deletionTimestamp, clock.now()) };
-      if (stale.length > 0) return { requeueAfter_ms: DISCOVERY_RETRY_MS };
+        return { requeueAfterMs: requeueDelayMs(namespace.metadata.deletionTimestamp, clock.now()) };
+      if (stale.length > 0) return { requeueAfterMs: DISCOVERY_RETRY_MS };
       const finalizers = (current.spec?.finalizers ?? []).filter((f) => f !== FINALIZER);
       await client.update(Namespaces, { ...current, spec: { ...current.spec, finalizers } }, { subresource: "finalize" });
       return;
@@ -56,9 +56,9 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
   controller.watch(pods, ({ metadata }) => terminating(namespaces.lister.get(metadata.namespace)), { on: ["delete"] });
 }
 
-function requeueDelay_ms(deletionTimestamp: string, now_ms: number): number {
-  const elapsed_ms = now_ms - Date.parse(deletionTimestamp);
-  return Math.min(Math.max(elapsed_ms / 10, REQUEUE_MS.min), REQUEUE_MS.max);
+function requeueDelayMs(deletionTimestamp: string, nowMs: number): number {
+  const elapsedMs = nowMs - Date.parse(deletionTimestamp);
+  return Math.min(Math.max(elapsedMs / 10, REQUEUE_MS.min), REQUEUE_MS.max);
 }
 
 /** Writes the conditions. Returns the updated namespace, or undefined if it no longer exists. */

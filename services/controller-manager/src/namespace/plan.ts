@@ -88,12 +88,12 @@ function conditionUpdates({ remaining, failures, stale }: Findings): ConditionUp
  * Returns the conditions that tell users why a namespace still exists. Their order is kept, and their transition time changes
  * only with the status.
  */
-export function deletionConditions(namespace: Namespace, findings: Findings, now_ms: number): StatusCondition[] {
+export function deletionConditions(namespace: Namespace, findings: Findings, nowMs: number): StatusCondition[] {
   let conditions: StatusCondition[] = namespace.status?.conditions ?? [];
   for (const { type, problem, bad, good } of conditionUpdates(findings)) {
     const status = problem === undefined ? "False" : "True";
     const [reason, message] = problem === undefined ? good : [bad, problem];
-    conditions = replaceCondition(conditions, { type, status, reason, message }, now_ms);
+    conditions = replaceCondition(conditions, { type, status, reason, message }, nowMs);
   }
   return conditions;
 }

@@ -8,7 +8,7 @@ export function rangeOf(text: string): IpRange {
 }
 
 /** The maximum number of subnets in a cluster CIDR, as upstream. An IPv6 /48 with a /64 for each node reaches it. */
-const SUBNETS_MAX = 2 ** 16;
+const MAX_SUBNETS = 2 ** 16;
 
 /**
  * Divides a cluster CIDR into equal subnets, one for each node, and tracks which are allocated. Invariant: a subnet is only reallocated
@@ -28,8 +28,8 @@ export class CidrSet {
     this.clusterCidr = clusterCidr;
     this.nodeMaskSize = nodeMaskSize;
     this.size = 2 ** (nodeMaskSize - clusterCidr.prefix);
-    if (this.size > SUBNETS_MAX)
-      throw new Error(`cluster CIDR ${formatCidr(clusterCidr)} has more than ${SUBNETS_MAX} subnets of /${nodeMaskSize}`);
+    if (this.size > MAX_SUBNETS)
+      throw new Error(`cluster CIDR ${formatCidr(clusterCidr)} has more than ${MAX_SUBNETS} subnets of /${nodeMaskSize}`);
   }
 
   /** Marks every subnet that overlaps this CIDR as allocated. */

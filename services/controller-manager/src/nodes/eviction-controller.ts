@@ -15,9 +15,9 @@ export function startTaintEvictionController(context: Needs<"client" | "informer
   const controller = startEvictions(context, {
     name: "taint_eviction",
     reads: [nodes],
-    plan(pod, since_ms) {
+    plan(pod, sinceMs) {
       const node = pod.spec?.nodeName ? nodes.lister.get(pod.spec.nodeName) : undefined;
-      return node && planEviction(pod, (node.spec?.taints ?? []) as Taint[], since_ms, clock.now());
+      return node && planEviction(pod, (node.spec?.taints ?? []) as Taint[], sinceMs, clock.now());
     },
     texts: {
       component: "taint-eviction-controller",

@@ -39,7 +39,7 @@ test("tolerationSeconds keeps counting when a NotReady node becomes unreachable"
 
 test("only the first toleration that matches a taint counts", () => {
   assert.deepEqual(planEviction(pod(forever, briefly), [taint], 0, 0), { kind: "stay" });
-  assert.deepEqual(planEviction(pod(briefly, forever), [taint], 0, 0), { kind: "evict", at_ms: 3_000 });
+  assert.deepEqual(planEviction(pod(briefly, forever), [taint], 0, 0), { kind: "evict", atMs: 3_000 });
 });
 
 test("a pod is evicted if its toleration gets a limit later", async () => {

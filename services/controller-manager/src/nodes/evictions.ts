@@ -7,7 +7,7 @@ export interface EvictionDecision {
   /** The NoExecute taint that the node must have, undefined to remove it, or "keep" to change nothing. */
   taint: string | undefined | "keep";
   /** Milliseconds until the zone's eviction rate allows the taint. */
-  wait_ms: number;
+  waitMs: number;
 }
 
 const TAINTS = [NOT_READY, UNREACHABLE];
@@ -20,7 +20,7 @@ export function decideEviction(
   limiter: EvictionRateLimiter,
   settings: ZoneSettings,
 ): EvictionDecision {
-  const now = (taint: EvictionDecision["taint"]) => ({ taint, wait_ms: Number.POSITIVE_INFINITY });
+  const now = (taint: EvictionDecision["taint"]) => ({ taint, waitMs: Number.POSITIVE_INFINITY });
   const desired = evictionTaint(readiness);
   // A new node runs no pods yet.
   if (!findCondition(node.status?.conditions, "Ready")) return now("keep");
@@ -32,7 +32,7 @@ export function decideEviction(
   const zone = zoneOf(node);
   const size = zones.of(zone);
   const token = limiter.take(zone, evictionRate(zoneState(size, settings.unhealthyZoneThreshold), size.ready + size.down, settings));
-  return token === true ? now(desired) : { taint: "keep", wait_ms: token };
+  return token === true ? now(desired) : { taint: "keep", waitMs: token };
 }
 
 const hasNoExecuteTaint = (node: Node, key: string): boolean =>

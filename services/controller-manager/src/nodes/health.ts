@@ -7,7 +7,7 @@ export interface Heartbeat {
   /** These two change with each heartbeat. They are only compared, never interpreted as times. */
   posted: string;
   renewed: string;
-  seen_ms: number;
+  seenMs: number;
 }
 
 export type Readiness = "True" | "False" | "Unknown";
@@ -24,15 +24,15 @@ const WATCHED = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
 /**
  * Determines a node's health from its heartbeats (upstream's tryUpdateNodeHealth).
- * @param grace how long a node may go without a heartbeat: `startup_ms` applies to nodes that have never reported, `monitor_ms` to all
+ * @param grace how long a node may go without a heartbeat: `startupMs` applies to nodes that have never reported, `monitorMs` to all
  *   others
  */
 export function evaluateNodeHealth(
   node: Node,
   lease: Lease | undefined,
   before: Heartbeat | undefined,
-  grace: { monitor_ms: number; startup_ms: number },
-  time: { now_ms: number; monotonic_ms: number },
+  grace: { monitorMs: number; startupMs: number },
+  time: { nowMs: number; monotonicMs: number },
 ): HealthPlan {
   const conditions = (node.status?.conditions ?? []) as (StatusCondition & { lastHeartbeatTime?: string })[];
   const ready = findCondition(conditions, "Ready");
@@ -41,17 +41,17 @@ export function evaluateNodeHealth(
   const renewed = lease?.spec?.renewTime ?? "";
   const hasChanged = (now: string, then: string) => now !== "" && now !== then;
   const alive = !before || hasChanged(posted, before.posted) || hasChanged(renewed, before.renewed);
-  const heartbeat = { posted, renewed, seen_ms: alive ? time.monotonic_ms : before.seen_ms };
-  const allowed_ms = ready ? grace.monitor_ms : grace.startup_ms;
-  if (time.monotonic_ms - heartbeat.seen_ms <= allowed_ms) return { heartbeat, readiness: (ready?.status as Readiness) ?? "Unknown" };
-  const next = WATCHED.reduce((all, type) => unknown(all, type, node, time.now_ms), conditions as StatusCondition[]);
+  const heartbeat = { posted, renewed, seenMs: alive ? time.monotonicMs : before.seenMs };
+  const allowedMs = ready ? grace.monitorMs : grace.startupMs;
+  if (time.monotonicMs - heartbeat.seenMs <= allowedMs) return { heartbeat, readiness: (ready?.status as Readiness) ?? "Unknown" };
+  const next = WATCHED.reduce((all, type) => unknown(all, type, node, time.nowMs), conditions as StatusCondition[]);
   return { heartbeat, readiness: "Unknown", ...(next === conditions ? {} : { conditions: next }) };
 }
 
-function unknown(conditions: StatusCondition[], type: string, node: Node, now_ms: number): StatusCondition[] {
+function unknown(conditions: StatusCondition[], type: string, node: Node, nowMs: number): StatusCondition[] {
   const old = findCondition(conditions, type);
   if (old?.status === "Unknown") return conditions;
-  const time = rfc3339(now_ms);
+  const time = rfc3339(nowMs);
   if (!old) {
     const never = { type, status: "Unknown", reason: "NodeStatusNeverUpdated", message: "Kubelet never posted node status." };
     return [...conditions, { ...never, lastHeartbeatTime: node.metadata.creationTimestamp, lastTransitionTime: time } as StatusCondition];

@@ -14,7 +14,7 @@ import { EvictionRateLimiter, type ZoneSettings, ZoneSizes } from "./zones.ts";
 
 const LEASE_NAMESPACE = "kube-node-lease";
 
-type Settings = ZoneSettings & Pick<ManagerConfig, "nodeMonitorPeriod_ms" | "nodeMonitorGracePeriod_ms" | "nodeStartupGracePeriod_ms">;
+type Settings = ZoneSettings & Pick<ManagerConfig, "nodeMonitorPeriodMs" | "nodeMonitorGracePeriodMs" | "nodeStartupGracePeriodMs">;
 
 /**
  * Detects unresponsive nodes. It marks these nodes and their pods as not ready and taints the nodes, so that the scheduler avoids them and
@@ -30,7 +30,7 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   const marks = new PodReadinessMarker(context, recorder);
   const zones = new ZoneSizes();
   const limiter = new EvictionRateLimiter(clock);
-  const grace = { monitor_ms: config.nodeMonitorGracePeriod_ms, startup_ms: config.nodeStartupGracePeriod_ms };
+  const grace = { monitorMs: config.nodeMonitorGracePeriodMs, startupMs: config.nodeStartupGracePeriodMs };
 
   const controller = startReconciler(context, [nodes, pods, leases], {
     name: "node_lifecycle",
@@ -43,7 +43,7 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
         return;
       }
       const lease = leases.lister.get(name, LEASE_NAMESPACE);
-      const time = { now_ms: clock.now(), monotonic_ms: clock.monotonic() };
+      const time = { nowMs: clock.now(), monotonicMs: clock.monotonic() };
       const plan = evaluateNodeHealth(node, lease, heartbeats.get(name), grace, time);
       heartbeats.set(name, plan.heartbeat);
       const current = await updateNode(client, node, plan);
@@ -54,10 +54,10 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
       const taints = planTaints(current, eviction.taint, clock.now());
       if (taints) await writeTaints(client, current, taints);
       // Nothing can happen to a ready node before its grace period ends. Upstream notices that one monitor period later on average.
-      const graceLeft_ms = plan.heartbeat.seen_ms + grace.monitor_ms - time.monotonic_ms;
-      if (plan.readiness === "True") return { requeueAfter_ms: graceLeft_ms + config.nodeMonitorPeriod_ms };
+      const graceLeftMs = plan.heartbeat.seenMs + grace.monitorMs - time.monotonicMs;
+      if (plan.readiness === "True") return { requeueAfterMs: graceLeftMs + config.nodeMonitorPeriodMs };
       // Check again when the node could be evicted, but at the latest after the monitor period.
-      return { requeueAfter_ms: Math.min(config.nodeMonitorPeriod_ms, eviction.wait_ms) };
+      return { requeueAfterMs: Math.min(config.nodeMonitorPeriodMs, eviction.waitMs) };
     },
   });
 
@@ -65,7 +65,7 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   function recordRenewal({ metadata, spec }: Stored<Lease>): void {
     const heartbeat = metadata.namespace === LEASE_NAMESPACE ? heartbeats.get(metadata.name) : undefined;
     if (!heartbeat || !spec?.renewTime || spec.renewTime === heartbeat.renewed) return;
-    heartbeats.set(metadata.name, { ...heartbeat, renewed: spec.renewTime, seen_ms: clock.monotonic() });
+    heartbeats.set(metadata.name, { ...heartbeat, renewed: spec.renewTime, seenMs: clock.monotonic() });
   }
 
   nodes.subscribe(zones);

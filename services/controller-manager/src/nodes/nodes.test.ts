@@ -132,7 +132,7 @@ test("a zone is evicted at the normal rate if all its nodes are down, slowly if 
       api.seed(Nodes, { ...rest, metadata: { ...metadata, labels: { "topology.kubernetes.io/zone": zone } } });
     }
   }
-  const config = { largeClusterSizeThreshold: 10, nodeMonitorGracePeriod_ms: 1e9 };
+  const config = { largeClusterSizeThreshold: 10, nodeMonitorGracePeriodMs: 1e9 };
   const c = startControllers([startNodeLifecycleController], config, { clock, api });
   await c.run(105_000);
   const evicted = c.api.all(Nodes).filter(({ spec }) => spec?.taints?.some(({ effect }) => effect === "NoExecute"));
@@ -173,12 +173,12 @@ test("a new node keeps the taint of the API server until it reports that it is r
 });
 
 test("the toleration time counts from the moment when both taint and pod exist", () => {
-  const added_ms = Date.UTC(2025, 0, 1);
-  const taint = { key: "node.kubernetes.io/unreachable", effect: "NoExecute", timeAdded: rfc3339(added_ms) };
+  const addedMs = Date.UTC(2025, 0, 1);
+  const taint = { key: "node.kubernetes.io/unreachable", effect: "NoExecute", timeAdded: rfc3339(addedMs) };
   const old = pod("p", "n", forSeconds(300));
-  assert.deepEqual(planEviction(old, [taint], added_ms + 5_000, added_ms + 5_000), { kind: "evict", at_ms: added_ms + 300_000 });
-  const young = { ...old, metadata: { ...old.metadata, creationTimestamp: rfc3339(added_ms + 60_000) } };
-  assert.deepEqual(planEviction(young, [taint], 0, added_ms + 60_000), { kind: "evict", at_ms: added_ms + 360_000 });
+  assert.deepEqual(planEviction(old, [taint], addedMs + 5_000, addedMs + 5_000), { kind: "evict", atMs: addedMs + 300_000 });
+  const young = { ...old, metadata: { ...old.metadata, creationTimestamp: rfc3339(addedMs + 60_000) } };
+  assert.deepEqual(planEviction(young, [taint], 0, addedMs + 60_000), { kind: "evict", atMs: addedMs + 360_000 });
   assert.deepEqual(planEviction(old, [{ ...taint, effect: "NoSchedule" }], 0, 0), { kind: "stay" });
 });
 

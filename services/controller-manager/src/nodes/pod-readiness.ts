@@ -40,9 +40,9 @@ export class PodReadinessMarker {
   }
 }
 
-function notReady(pod: Pod, now_ms: number): Pod {
+function notReady(pod: Pod, nowMs: number): Pod {
   const conditions = (pod.status?.conditions ?? []).map((c) =>
-    c.type === "Ready" ? { ...c, status: "False", lastTransitionTime: rfc3339(now_ms) } : c,
+    c.type === "Ready" ? { ...c, status: "False", lastTransitionTime: rfc3339(nowMs) } : c,
   );
   return { ...pod, status: { ...pod.status, conditions } } as Pod;
 }

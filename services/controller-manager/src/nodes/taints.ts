@@ -42,7 +42,7 @@ export function evictionTaint(readiness: Readiness): string | undefined {
  * @param evict the NoExecute taint that the node must have; undefined removes it, and "keep" changes nothing (rate limits,
  * outages)
  */
-export function planTaints(node: Node, evict: string | undefined | "keep", now_ms: number): Taint[] | undefined {
+export function planTaints(node: Node, evict: string | undefined | "keep", nowMs: number): Taint[] | undefined {
   const current = (node.spec?.taints ?? []) as Taint[];
   const noSchedule = desiredNoSchedule(node);
   const shouldKeep = (t: Taint): boolean => {
@@ -51,7 +51,7 @@ export function planTaints(node: Node, evict: string | undefined | "keep", now_m
     return true;
   };
   const has = (key: string, effect: string) => current.some((t) => t.key === key && t.effect === effect);
-  const timeAdded = rfc3339(now_ms);
+  const timeAdded = rfc3339(nowMs);
   const added: Taint[] = noSchedule.filter((key) => !has(key, "NoSchedule")).map((key) => ({ key, effect: "NoSchedule", timeAdded }));
   // Tolerations count from timeAdded. If it were reset, a node that flaps between the two taints would never have its pods evicted.
   const since = current.find((t) => t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key))?.timeAdded ?? timeAdded;

@@ -10,7 +10,7 @@ const STEPS: [number, number][] = [
   [1000, 30],
   [2000, 60],
 ];
-const TTL_SECONDS_MAX = 300;
+const MAX_TTL_SECONDS = 300;
 
 /** Tells kubelets how long they may cache Secrets and ConfigMaps, depending on the size of the cluster. */
 export function startTtlController(context: Needs<"client" | "informers">): void {
@@ -22,7 +22,7 @@ export function startTtlController(context: Needs<"client" | "informers">): void
     reconcile: async (name) => {
       const node = nodes.lister.get(name);
       const count = nodes.lister.size;
-      const ttl = String(STEPS.find(([max]) => count <= max)?.[1] ?? TTL_SECONDS_MAX);
+      const ttl = String(STEPS.find(([max]) => count <= max)?.[1] ?? MAX_TTL_SECONDS);
       if (!node || node.metadata.annotations?.[ANNOTATION] === ttl) return;
       await client.patch(Nodes, name, { type: "merge", body: { metadata: { annotations: { [ANNOTATION]: ttl } } } });
     },

@@ -82,7 +82,7 @@ export function evictionRate(state: ZoneState, zoneSize: number, settings: ZoneS
  */
 export class EvictionRateLimiter {
   private readonly clock: Clock;
-  private readonly zones = new Map<string, { tokens: number; at_ms: number }>();
+  private readonly zones = new Map<string, { tokens: number; atMs: number }>();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -94,9 +94,9 @@ export class EvictionRateLimiter {
    */
   take(zone: string, perSecond: number): true | number {
     const now = this.clock.monotonic();
-    const bucket = this.zones.get(zone) ?? { tokens: 1, at_ms: now };
-    bucket.tokens = Math.min(1, bucket.tokens + ((now - bucket.at_ms) / 1000) * perSecond);
-    bucket.at_ms = now;
+    const bucket = this.zones.get(zone) ?? { tokens: 1, atMs: now };
+    bucket.tokens = Math.min(1, bucket.tokens + ((now - bucket.atMs) / 1000) * perSecond);
+    bucket.atMs = now;
     this.zones.set(zone, bucket);
     if (perSecond <= 0) return Number.POSITIVE_INFINITY;
     if (bucket.tokens < 1) return ((1 - bucket.tokens) / perSecond) * 1000;

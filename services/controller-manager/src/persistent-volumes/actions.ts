@@ -7,7 +7,7 @@ import type { VolumeStep } from "./volume-plan.ts";
 import type { BindingWriter } from "./writer.ts";
 
 /** Waiting claims and volumes are checked and reported again at this interval, which is upstream's resync period. */
-const RESYNC: Result = { requeueAfter_ms: 15_000 };
+const RESYNC: Result = { requeueAfterMs: 15_000 };
 
 interface Deps {
   writer: BindingWriter;

@@ -13,9 +13,9 @@ import {
 import { type Lister, objectKey, splitKey } from "@flotilla/client";
 import { claimantKeys, controllerRef, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { nextAvailable_ms } from "../shared/availability.ts";
+import { nextAvailableMs } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
-import { cooldownFor_ms } from "../shared/cooldown.ts";
+import { cooldownForMs } from "../shared/cooldown.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { PodControl, podFromTemplate } from "../shared/pod-control.ts";
 import { type PodAction, planPods, planStatus, type ReplicaSetStatus } from "./plan.ts";
@@ -76,9 +76,9 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
       const status = kind.status(planStatus(set, owned, clock.now(), error && { action: action.kind, message: error.message }));
       if (!semanticEqual(status, set.status)) await client.updateStatus(type, { ...object, status });
       if (error) throw error;
-      const requeueAfter_ms = nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now());
+      const requeueAfterMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now());
       // More pods may have to be created or deleted than one reconciliation does.
-      return { requeueAfter_ms, cooldown_ms: current && action.kind === "none" ? cooldownFor_ms(owned.length) : 0 };
+      return { requeueAfterMs, cooldownMs: current && action.kind === "none" ? cooldownForMs(owned.length) : 0 };
     },
   });
 

@@ -24,13 +24,13 @@ export type PodAction = { kind: "none" } | { kind: "create"; count: number } | {
  * @param owned all pods of the ReplicaSet
  * @param related the pods of all ReplicaSets of its owner, if it has one
  */
-export function planPods(set: ReplicaSet, owned: Stored<Pod>[], related: Pod[], now_ms: number): PodAction {
+export function planPods(set: ReplicaSet, owned: Stored<Pod>[], related: Pod[], nowMs: number): PodAction {
   if (set.metadata.deletionTimestamp !== undefined) return { kind: "none" };
   const active = owned.filter(isPodActive);
   const missing = (set.spec?.replicas ?? 1) - active.length;
   if (missing > 0) return { kind: "create", count: Math.min(missing, BURST_REPLICAS) };
   if (missing === 0) return { kind: "none" };
-  return { kind: "delete", pods: pickForDeletion(active, related.filter(isPodActive), Math.min(-missing, BURST_REPLICAS), now_ms) };
+  return { kind: "delete", pods: pickForDeletion(active, related.filter(isPodActive), Math.min(-missing, BURST_REPLICAS), nowMs) };
 }
 
 /**
@@ -40,7 +40,7 @@ export function planPods(set: ReplicaSet, owned: Stored<Pod>[], related: Pod[], 
 export function planStatus(
   set: ReplicaSet,
   owned: Pod[],
-  now_ms: number,
+  nowMs: number,
   failure?: { action: PodAction["kind"]; message: string },
 ): ReplicaSetStatus {
   const active = owned.filter(isPodActive);
@@ -50,13 +50,13 @@ export function planStatus(
   const failed = findCondition(conditions, "ReplicaFailure");
   if (failure && !failed) {
     const reason = failure.action === "delete" ? "FailedDelete" : "FailedCreate";
-    conditions = withCondition(conditions, { type: "ReplicaFailure", status: "True", reason, message: failure.message }, now_ms);
+    conditions = withCondition(conditions, { type: "ReplicaFailure", status: "True", reason, message: failure.message }, nowMs);
   } else if (!failure && failed) conditions = withoutCondition(conditions, "ReplicaFailure");
   const counts = omitEmpty({
     observedGeneration: set.metadata.generation,
     fullyLabeledReplicas: active.filter((pod) => matchesLabels(template, pod.metadata.labels)).length,
     readyReplicas: active.filter(isPodReady).length,
-    availableReplicas: active.filter((pod) => isPodAvailable(pod, minReady, now_ms)).length,
+    availableReplicas: active.filter((pod) => isPodAvailable(pod, minReady, nowMs)).length,
     conditions,
   });
   const terminatingReplicas = owned.filter((pod) => isPodTerminating(pod) && !isPodTerminal(pod)).length;

@@ -8,14 +8,14 @@ const PHASE_ORDER: Record<string, number> = { Pending: 0, Unknown: 1, Running: 2
  * with many related pods, then the youngest.
  * @param related all pods of the same Deployment
  */
-export function pickForDeletion<P extends Pod>(pods: P[], related: Pod[], count: number, now_ms: number): P[] {
+export function pickForDeletion<P extends Pod>(pods: P[], related: Pod[], count: number, nowMs: number): P[] {
   const perNode = new Map<string, number>();
   for (const pod of related) {
     const node = pod.spec?.nodeName;
     if (node) perNode.set(node, (perNode.get(node) ?? 0) + 1);
   }
   const rank = (pod: Pod) => perNode.get(pod.spec?.nodeName ?? "") ?? 0;
-  return [...pods].sort((a, b) => compare(a, b, rank, now_ms)).slice(0, count);
+  return [...pods].sort((a, b) => compare(a, b, rank, nowMs)).slice(0, count);
 }
 
 /**
@@ -28,14 +28,14 @@ export function pickYoungest<P extends Pod>(pods: P[], count: number): P[] {
   return pods.toSorted(order).slice(0, count);
 }
 
-function compare(a: Pod, b: Pod, rank: (pod: Pod) => number, now_ms: number): number {
+function compare(a: Pod, b: Pod, rank: (pod: Pod) => number, nowMs: number): number {
   return (
     byReadiness(a, b) ||
     cost(a) - cost(b) ||
     rank(b) - rank(a) ||
-    bucket(readySince(a), now_ms) - bucket(readySince(b), now_ms) ||
+    bucket(readySince(a), nowMs) - bucket(readySince(b), nowMs) ||
     byRestarts(a, b) ||
-    bucket(createdAt(a), now_ms) - bucket(createdAt(b), now_ms) ||
+    bucket(createdAt(a), nowMs) - bucket(createdAt(b), nowMs) ||
     (a.metadata.uid ?? "").localeCompare(b.metadata.uid ?? "")
   );
 }
@@ -46,7 +46,7 @@ const byReadiness = (a: Pod, b: Pod): number =>
   Number(isPodReady(a)) - Number(isPodReady(b));
 const byRestarts = (a: Pod, b: Pod): number => restarts(b) - restarts(a) || sidecarRestarts(b) - sidecarRestarts(a);
 /** An unknown time (NaN) counts as the latest. */
-const laterFirst = (a_ms: number, b_ms: number): number => b_ms - a_ms || Number(Number.isNaN(b_ms)) - Number(Number.isNaN(a_ms));
+const laterFirst = (aMs: number, bMs: number): number => bMs - aMs || Number(Number.isNaN(bMs)) - Number(Number.isNaN(aMs));
 
 const createdAt = (pod: Pod): number => Date.parse(pod.metadata.creationTimestamp ?? "");
 const phase = (pod: Pod): number => PHASE_ORDER[pod.status?.phase ?? "Pending"] ?? 1;
@@ -68,7 +68,7 @@ function readySince(pod: Pod): number {
  * Returns the binary logarithm of an age in seconds, rounded down. Pods with the same result count as equally old, which spreads
  * the deletions (KEP-2185).
  */
-function bucket(since_ms: number, now_ms: number): number {
-  if (Number.isNaN(since_ms)) return -1;
-  return Math.floor(Math.log2(Math.max(1, (now_ms - since_ms) / 1000)));
+function bucket(sinceMs: number, nowMs: number): number {
+  if (Number.isNaN(sinceMs)) return -1;
+  return Math.floor(Math.log2(Math.max(1, (nowMs - sinceMs) / 1000)));
 }

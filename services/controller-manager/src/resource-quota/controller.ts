@@ -45,11 +45,11 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
       const { counted, unknown } = sources.objectsFor(Object.keys(quota.spec?.hard ?? {}), namespace);
       const status = planStatus(quota, counted, clock.now(), unknown);
       const change = compareStatus(quota, status);
-      const wait_ms = change === "less" ? charges.remainingWait_ms(key) : 0;
-      if (wait_ms > 0) return { requeueAfter_ms: wait_ms };
+      const waitMs = change === "less" ? charges.remainingWaitMs(key) : 0;
+      if (waitMs > 0) return { requeueAfterMs: waitMs };
       charges.counted(key);
       if (change !== "none") await client.updateStatus(ResourceQuotas, { ...quota, status });
-      return { requeueAfter_ms: RESYNC_MS };
+      return { requeueAfterMs: RESYNC_MS };
     },
   });
 

@@ -32,7 +32,7 @@ export interface QuotaStatus {
 export function planStatus(
   quota: ResourceQuota,
   counted: readonly Counted[],
-  now_ms: number,
+  nowMs: number,
   unknown: readonly QuotaTarget[] = [],
 ): QuotaStatus {
   const hard = quota.spec?.hard ?? {};
@@ -40,7 +40,7 @@ export function planStatus(
   const usages = counted
     .filter(({ target }) => concerns(names, target))
     .flatMap(({ target, objects, devices }) =>
-      objects.filter((object) => inQuotaScopes(quota, target, object)).map((object) => quotaUsage(target, object, now_ms, devices)),
+      objects.filter((object) => inQuotaScopes(quota, target, object)).map((object) => quotaUsage(target, object, nowMs, devices)),
     );
   const before = quota.status?.used ?? {};
   const missing = new Set(unknown.map(countName));

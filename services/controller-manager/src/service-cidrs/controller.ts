@@ -33,8 +33,8 @@ export function startServiceCidrController(context: Needs<"client" | "informers"
         return setReady(updated, READY);
       }
       if (isNeeded(range, ranges.lister.list(), addresses.lister.list())) return setReady(range, TERMINATING);
-      const wait_ms = Date.parse(deletionTimestamp) + GRACE_MS - clock.now();
-      if (wait_ms > 0) return { requeueAfter_ms: wait_ms };
+      const waitMs = Date.parse(deletionTimestamp) + GRACE_MS - clock.now();
+      if (waitMs > 0) return { requeueAfterMs: waitMs };
       const rest = finalizers.filter((one) => one !== FINALIZER);
       if (rest.length < finalizers.length) await tolerateNotFound(client.update(ServiceCIDRs, withFinalizers(range, rest)));
       return;

@@ -2,7 +2,7 @@ import { type ConfigMap, ConfigMaps, jsonEqual, type Secret, Secrets } from "@fl
 import { detachedSignature } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
-import { expiresIn_ms, signingToken, TOKEN_NAMESPACE, TOKEN_TYPE } from "./bootstrap-tokens.ts";
+import { expiresInMs, signingToken, TOKEN_NAMESPACE, TOKEN_TYPE } from "./bootstrap-tokens.ts";
 
 const NAMESPACE = "kube-public";
 const NAME = "cluster-info";
@@ -22,13 +22,13 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
     reconcile: async () => {
       const map = maps.lister.get(NAME, NAMESPACE);
       if (map?.data?.["kubeconfig"] === undefined) return undefined;
-      const now_ms = clock.now();
+      const nowMs = clock.now();
       const tokens = secrets.lister.list({ namespace: TOKEN_NAMESPACE }).filter(({ type }) => type === TOKEN_TYPE);
-      const data = signed(map.data, map.data["kubeconfig"], tokens, now_ms);
+      const data = signed(map.data, map.data["kubeconfig"], tokens, nowMs);
       if (!jsonEqual(data, map.data)) await tolerateNotFoundOrConflict(client.update(ConfigMaps, { ...map, data }));
-      const left_ms = tokens.map((secret) => expiresIn_ms(secret, now_ms) ?? 0).filter((ms) => ms > 0);
+      const leftMs = tokens.map((secret) => expiresInMs(secret, nowMs) ?? 0).filter((ms) => ms > 0);
       // The signature of a token disappears when the token expires.
-      return left_ms.length > 0 ? { requeueAfter_ms: Math.min(...left_ms) } : undefined;
+      return leftMs.length > 0 ? { requeueAfterMs: Math.min(...leftMs) } : undefined;
     },
   });
   controller.watch(maps, ({ metadata }) => (metadata.name === NAME && metadata.namespace === NAMESPACE ? KEY : undefined));
@@ -40,10 +40,10 @@ function signed(
   data: NonNullable<ConfigMap["data"]>,
   kubeconfig: string,
   secrets: readonly Secret[],
-  now_ms: number,
+  nowMs: number,
 ): Record<string, string> {
   const others = Object.entries(data).filter(([key]) => !key.startsWith(SIGNATURE));
-  const tokens = secrets.flatMap((secret) => signingToken(secret, now_ms) ?? []);
+  const tokens = secrets.flatMap((secret) => signingToken(secret, nowMs) ?? []);
   const signatures = tokens.map((token) => [`${SIGNATURE}${token.id}`, detachedSignature(kubeconfig, token)]);
   return Object.fromEntries([...others, ...signatures]);
 }

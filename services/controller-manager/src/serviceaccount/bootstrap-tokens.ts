@@ -8,19 +8,19 @@ export const TOKEN_NAMESPACE = "kube-system";
 const field = (secret: Secret, name: string): string => Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
 
 /** Returns the milliseconds until a bootstrap token expires, or undefined if it never does. An invalid expiration counts as expired. */
-export function expiresIn_ms(secret: Secret, now_ms: number): number | undefined {
+export function expiresInMs(secret: Secret, nowMs: number): number | undefined {
   const text = field(secret, "expiration");
   if (secret.type !== TOKEN_TYPE || text === "") return undefined;
-  const at_ms = parseRfc3339(text);
-  return Number.isNaN(at_ms) ? 0 : at_ms - now_ms;
+  const atMs = parseRfc3339(text);
+  return Number.isNaN(atMs) ? 0 : atMs - nowMs;
 }
 
 /** Returns the ID and the secret part of a token that may sign, or undefined. */
-export function signingToken(secret: Secret, now_ms: number): { id: string; secret: string } | undefined {
+export function signingToken(secret: Secret, nowMs: number): { id: string; secret: string } | undefined {
   const token = { id: field(secret, "token-id"), secret: field(secret, "token-secret") };
   const named = secret.metadata.name === `bootstrap-token-${token.id}`;
   if (secret.type !== TOKEN_TYPE || !named || !isBootstrapTokenId(token.id) || token.secret === "") return undefined;
-  const left_ms = expiresIn_ms(secret, now_ms);
-  const expired = left_ms !== undefined && left_ms <= 0;
+  const leftMs = expiresInMs(secret, nowMs);
+  const expired = leftMs !== undefined && leftMs <= 0;
   return !expired && field(secret, "usage-bootstrap-signing") === "true" ? token : undefined;
 }

@@ -9,7 +9,7 @@ const PERIOD_MS = 24 * 3600_000;
 const KEY = "all";
 
 /** Once a day, invalidates and later deletes unused auto-generated service account tokens. */
-export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "legacyTokenCleanUpPeriod_ms">): void {
+export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "legacyTokenCleanUpPeriodMs">): void {
   const { client, clock, config, informers, log } = context;
   const secrets = informers.informer(Secrets);
   const accounts = informers.informer(ServiceAccounts);
@@ -19,12 +19,12 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
     name: "legacy_service_account_token_cleaner",
     reconcile: async () => {
       const trackedSince = await trackedSinceDay();
-      const now_ms = clock.now();
-      const period_ms = config.legacyTokenCleanUpPeriod_ms;
-      const plan = planLegacyTokens(secrets.lister.list(), { now_ms, period_ms, trackedSince, accountOf, isMounted });
-      for (const secret of plan.invalidate) await invalidate(secret, dayOf(now_ms)).catch(skip(secret));
+      const nowMs = clock.now();
+      const periodMs = config.legacyTokenCleanUpPeriodMs;
+      const plan = planLegacyTokens(secrets.lister.list(), { nowMs, periodMs, trackedSince, accountOf, isMounted });
+      for (const secret of plan.invalidate) await invalidate(secret, dayOf(nowMs)).catch(skip(secret));
       for (const secret of plan.remove) await remove(secret).catch(skip(secret));
-      return { requeueAfter_ms: PERIOD_MS };
+      return { requeueAfterMs: PERIOD_MS };
     },
   });
 

@@ -4,19 +4,19 @@ import { rfc3339 } from "@flotilla/base";
 const TYPE = "kubernetes.io/service-account-token";
 const DAY_MS = 24 * 3600_000;
 
-export const dayOf = (time_ms: number): string => rfc3339(time_ms).slice(0, 10);
+export const dayOf = (timeMs: number): string => rfc3339(timeMs).slice(0, 10);
 
 /** Returns whether the text is a day such as "2026-02-28". */
 export function isDay(text: string | undefined): text is string {
   if (text === undefined || !/^\d{4}-\d{2}-\d{2}$/.test(text)) return false;
-  const time_ms = Date.parse(text);
-  return !Number.isNaN(time_ms) && dayOf(time_ms) === text;
+  const timeMs = Date.parse(text);
+  return !Number.isNaN(timeMs) && dayOf(timeMs) === text;
 }
 
 interface PlanInputs {
-  now_ms: number;
+  nowMs: number;
   /** How long a token may be unused before it is invalidated, and then how long until it is deleted. */
-  period_ms: number;
+  periodMs: number;
   /** The day since which the API servers record uses. */
   trackedSince: string;
   accountOf(secret: Secret): ServiceAccount | undefined;
@@ -29,20 +29,20 @@ interface PlanInputs {
  * kept.
  */
 export function planLegacyTokens(secrets: readonly Secret[], inputs: PlanInputs): { invalidate: Secret[]; remove: Secret[] } {
-  const { now_ms, period_ms, trackedSince, accountOf, isMounted } = inputs;
+  const { nowMs, periodMs, trackedSince, accountOf, isMounted } = inputs;
   const plan = { invalidate: [] as Secret[], remove: [] as Secret[] };
   // Uses on the first day may have been missed.
-  if (now_ms < Date.parse(trackedSince) + DAY_MS + period_ms) return plan;
-  const limit_ms = now_ms - period_ms;
+  if (nowMs < Date.parse(trackedSince) + DAY_MS + periodMs) return plan;
+  const limitMs = nowMs - periodMs;
   for (const secret of secrets) {
     const { metadata } = secret;
     const { [LAST_USED]: lastUsed, [INVALID_SINCE]: invalidSince } = metadata.labels ?? {};
-    if (secret.type !== TYPE || metadata.deletionTimestamp || Date.parse(metadata.creationTimestamp ?? "") >= limit_ms) continue;
+    if (secret.type !== TYPE || metadata.deletionTimestamp || Date.parse(metadata.creationTimestamp ?? "") >= limitMs) continue;
     // If the label is malformed, it is unknown whether the token is in use.
-    if (lastUsed !== undefined && (!isDay(lastUsed) || lastUsed >= dayOf(limit_ms))) continue;
+    if (lastUsed !== undefined && (!isDay(lastUsed) || lastUsed >= dayOf(limitMs))) continue;
     if (!accountOf(secret)?.secrets?.some(({ name }) => name === metadata.name) || isMounted(secret)) continue;
     if (!isDay(invalidSince)) plan.invalidate.push(secret);
-    else if (invalidSince < dayOf(limit_ms)) plan.remove.push(secret);
+    else if (invalidSince < dayOf(limitMs)) plan.remove.push(secret);
   }
   return plan;
 }

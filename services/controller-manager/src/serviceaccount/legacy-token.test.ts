@@ -26,7 +26,7 @@ const CREATED = "2020-01-01T00:00:00Z";
  */
 async function outcomeOf(labels: (day: (ago: number) => string) => Record<string, string>, change: Partial<Setup> = {}): Promise<string> {
   const { trackedDays = 11, generated = true, pod, created = CREATED } = change;
-  const c = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriod_ms: 10 * DAY_MS });
+  const c = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriodMs: 10 * DAY_MS });
   const day = (ago: number) => dayOf(c.clock.now() - ago * DAY_MS);
   c.api.seed(ConfigMaps, {
     metadata: { name: "kube-apiserver-legacy-service-account-token-tracking", namespace: "kube-system" },
@@ -90,7 +90,7 @@ test("a token that can't be changed doesn't keep the others from being cleaned u
     throw apiError("Forbidden", "a webhook denied the request");
   });
   // The cleaner runs only once a day, so both tokens must exist when it starts.
-  const cleaner = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriod_ms: 10 * DAY_MS }, c);
+  const cleaner = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriodMs: 10 * DAY_MS }, c);
   await c.run();
   assert.deepEqual(
     c.api.all(Secrets).map((s) => s.metadata.name),

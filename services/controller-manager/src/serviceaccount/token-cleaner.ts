@@ -2,7 +2,7 @@ import { isNotFound, Secrets } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { expiresIn_ms, TOKEN_NAMESPACE, TOKEN_TYPE } from "./bootstrap-tokens.ts";
+import { expiresInMs, TOKEN_NAMESPACE, TOKEN_TYPE } from "./bootstrap-tokens.ts";
 
 /** Deletes bootstrap tokens when they expire. */
 export function startTokenCleaner(context: Needs<"client" | "informers">): void {
@@ -13,9 +13,9 @@ export function startTokenCleaner(context: Needs<"client" | "informers">): void 
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const secret = secrets.lister.get(name, namespace);
-      const left_ms = secret && expiresIn_ms(secret, clock.now());
-      if (!secret || left_ms === undefined) return undefined;
-      if (left_ms > 0) return { requeueAfter_ms: left_ms };
+      const leftMs = secret && expiresInMs(secret, clock.now());
+      if (!secret || leftMs === undefined) return undefined;
+      if (leftMs > 0) return { requeueAfterMs: leftMs };
       log.info("bootstrap token has expired", { secret: key });
       await client.delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } }).catch((error) => {
         if (!isNotFound(error)) throw error;

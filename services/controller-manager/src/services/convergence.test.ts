@@ -6,7 +6,7 @@ import { startControllers } from "../testing/controllers.ts";
 import { startEndpointsController } from "./endpoints-controller.ts";
 import { startEndpointSliceController } from "./slice-controller.ts";
 
-const SLICE_MAX = 100;
+const MAX_SLICE = 100;
 const inNamespace = { namespace: "default" };
 
 /**
@@ -67,7 +67,7 @@ for (let seed = 1; seed <= 8; seed++) {
       await w.step();
       await w.run(20);
       const sizes = w.api.all(EndpointSlices).map(({ endpoints }) => endpoints?.length ?? 0);
-      assert.ok(sizes.length > 0 && Math.max(...sizes) <= SLICE_MAX, `slices of ${sizes}`);
+      assert.ok(sizes.length > 0 && Math.max(...sizes) <= MAX_SLICE, `slices of ${sizes}`);
     }
     await w.run(5_000);
     const pods = w.api.all(Pods).map((pod) => `${pod.status!.podIP} ${isPodReady(pod)}`);

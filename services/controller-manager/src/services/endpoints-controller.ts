@@ -2,7 +2,7 @@ import { EndpointsResource, isNotFound, Pods, Services } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { cooldownFor_ms } from "../shared/cooldown.ts";
+import { cooldownForMs } from "../shared/cooldown.ts";
 import { isManaged, planEndpoints } from "./endpoints-plan.ts";
 import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, selectorIndex, watchServices } from "./service-triggers.ts";
@@ -39,7 +39,7 @@ export function startEndpointsController(context: Needs<"client" | "informers", 
         else await client.create(EndpointsResource, next);
       }
       triggers.written(key, service, selected);
-      return { cooldown_ms: cooldownFor_ms(selected.length) };
+      return { cooldownMs: cooldownForMs(selected.length) };
     },
   });
 

@@ -6,7 +6,7 @@ type Subset = NonNullable<Endpoints["subsets"]>[number];
 type Address = NonNullable<Subset["addresses"]>[number];
 
 /** Maximum number of addresses. As upstream, an annotation marks Endpoints that were truncated to this limit. */
-const ADDRESSES_MAX = 1_000;
+const MAX_ADDRESSES = 1_000;
 const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
 const MANAGED_BY = "endpoints.kubernetes.io/managed-by";
 const MANAGER = "endpoint-controller";
@@ -23,9 +23,9 @@ export function planEndpoints(service: Service, pods: Pod[], existing: Endpoints
   if (isHeadless(service)) labels["service.kubernetes.io/headless"] = "";
   else delete labels["service.kubernetes.io/headless"];
   const annotations = { ...existing?.metadata.annotations };
-  if (count > ADDRESSES_MAX) annotations[OVER_CAPACITY] = "truncated";
+  if (count > MAX_ADDRESSES) annotations[OVER_CAPACITY] = "truncated";
   else delete annotations[OVER_CAPACITY];
-  const subsets = truncate(all, ADDRESSES_MAX);
+  const subsets = truncate(all, MAX_ADDRESSES);
   const sameLabelsAndAnnotations =
     existing && sameStrings(existing.metadata.labels, labels) && sameStrings(existing.metadata.annotations, annotations);
   if (sameLabelsAndAnnotations && semanticEqual(existing.subsets, subsets)) return undefined;

@@ -3,7 +3,7 @@ import { hasLength } from "@flotilla/base";
 import { type ApiClient, splitKey } from "@flotilla/client";
 import { ControllerExpectations, isNamespaceTerminating } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { cooldownFor_ms } from "../shared/cooldown.ts";
+import { cooldownForMs } from "../shared/cooldown.ts";
 import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, selectorIndex, watchServices } from "./service-triggers.ts";
 import { groupsOfService, MANAGED_BY, SERVICE_NAME, SLICE_MANAGER, sliceMetadata, strandedPods } from "./slice-groups.ts";
@@ -58,7 +58,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
         if (!isTransient(error)) recorder.event(service, "Warning", FAILED, rejectionMessage(key, write, error));
       });
       triggers.written(key, service, selected);
-      return { cooldown_ms: cooldownFor_ms(selected.length) };
+      return { cooldownMs: cooldownForMs(selected.length) };
     },
   });
 

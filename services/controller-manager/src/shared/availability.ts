@@ -4,11 +4,11 @@ import { findCondition, isPodActive, isPodAvailable, isPodReady, type Pod } from
  * Returns the milliseconds until the next ready pod has been ready for `minReadySeconds`, or undefined if no pod is waiting for
  * that.
  */
-export function nextAvailable_ms(pods: Pod[], minReadySeconds: number, now_ms: number): number | undefined {
+export function nextAvailableMs(pods: Pod[], minReadySeconds: number, nowMs: number): number | undefined {
   if (minReadySeconds === 0) return undefined;
   const waits = pods
-    .filter((pod) => isPodActive(pod) && isPodReady(pod) && !isPodAvailable(pod, minReadySeconds, now_ms))
-    .map((pod) => Date.parse(findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime ?? "") + minReadySeconds * 1000 - now_ms)
+    .filter((pod) => isPodActive(pod) && isPodReady(pod) && !isPodAvailable(pod, minReadySeconds, nowMs))
+    .map((pod) => Date.parse(findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime ?? "") + minReadySeconds * 1000 - nowMs)
     .filter((wait) => !Number.isNaN(wait));
   return waits.length === 0 ? undefined : Math.max(0, Math.min(...waits));
 }

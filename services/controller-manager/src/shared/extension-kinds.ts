@@ -30,7 +30,7 @@ export class ExtensionKinds extends DynamicTypes {
         const { types, stale } = await discoverExtensionTypes(context.readPath, known, ["delete", "list", "watch"]);
         this.update(types, new Set(stale));
         resolve();
-        return known.some(({ spec }) => spec?.service) ? { requeueAfter_ms: SYNC_MS } : undefined;
+        return known.some(({ spec }) => spec?.service) ? { requeueAfterMs: SYNC_MS } : undefined;
       },
     });
     reconciler.watch(services, () => ALL);

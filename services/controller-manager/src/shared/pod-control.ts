@@ -10,7 +10,7 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
-import { BATCH_MAX, ControllerExpectations, isNamespaceTerminating, slowStart } from "@flotilla/controller";
+import { ControllerExpectations, isNamespaceTerminating, MAX_BATCH, slowStart } from "@flotilla/controller";
 import { observePods, showsDeletion } from "./pod-expectations.ts";
 
 /** Creates a pod from its template, with a reference to its controller. */
@@ -139,8 +139,8 @@ export async function forEachPod(
   fn: (pod: Stored<Pod>) => Promise<void>,
 ): Promise<{ done: Stored<Pod>[]; error?: unknown }> {
   const results: PromiseSettledResult<void>[] = [];
-  for (let at = 0; at < pods.length; at += BATCH_MAX) {
-    const batch = pods.slice(at, at + BATCH_MAX).map((pod) =>
+  for (let at = 0; at < pods.length; at += MAX_BATCH) {
+    const batch = pods.slice(at, at + MAX_BATCH).map((pod) =>
       fn(pod).catch((error) => {
         if (!isNotFound(error)) throw error;
       }),

@@ -18,7 +18,7 @@ import { ownedOrOrphaned } from "./indexes.ts";
 import { tolerateNotFoundOrConflict } from "./tolerate-errors.ts";
 
 /** Longer names are truncated to leave space for the hash. */
-const PREFIX_CHARS_MAX = 223;
+const MAX_PREFIX_CHARS = 223;
 
 interface Owner {
   metadata: KubeObject["metadata"];
@@ -66,7 +66,7 @@ export function newRevision(
   const { name, namespace, annotations } = owner.metadata;
   return {
     metadata: {
-      name: `${name.slice(0, PREFIX_CHARS_MAX)}-${what.hash}`,
+      name: `${name.slice(0, MAX_PREFIX_CHARS)}-${what.hash}`,
       namespace,
       labels: { ...owner.spec?.template?.metadata?.labels, [what.hashLabel]: what.hash },
       ...(annotations ? { annotations } : {}),

@@ -6,7 +6,7 @@ import { type Needs, startReconciler } from "../context.ts";
 import { markDisrupted } from "./disruption.ts";
 
 /** Whether and when a pod must be deleted, in milliseconds since the epoch. */
-export type Eviction = { kind: "stay" } | { kind: "evict"; at_ms: number };
+export type Eviction = { kind: "stay" } | { kind: "evict"; atMs: number };
 
 /**
  * Returns when the first NoExecute taint has been there for longer than it is tolerated. This is `-Infinity` if a taint isn't
@@ -31,9 +31,9 @@ export interface EvictionOptions {
   reads: InformerSync[];
   /**
    * Decides about a pod, or returns undefined if there is nothing to decide about.
-   * @param since_ms when the pod began to wait for its eviction, or now
+   * @param sinceMs when the pod began to wait for its eviction, or now
    */
-  plan(pod: Stored<Pod>, since_ms: number): Eviction | undefined;
+  plan(pod: Stored<Pod>, sinceMs: number): Eviction | undefined;
   /** Upstream's messages for the pod's events and for its condition DisruptionTarget. */
   texts: {
     component: string;
@@ -73,8 +73,8 @@ export function startEvictions(
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const pod = pods.lister.get(name, namespace);
-      const now_ms = clock.now();
-      const eviction = pod && !pod.metadata.deletionTimestamp ? plan(pod, waiting.get(key) ?? now_ms) : undefined;
+      const nowMs = clock.now();
+      const eviction = pod && !pod.metadata.deletionTimestamp ? plan(pod, waiting.get(key) ?? nowMs) : undefined;
       if (!pod || !eviction) {
         waiting.delete(key);
         return;
@@ -83,10 +83,10 @@ export function startEvictions(
         if (waiting.delete(key)) recorder.event(pod, "Normal", texts.event, texts.canceling(key));
         return;
       }
-      const left_ms = eviction.at_ms - now_ms;
-      if (left_ms > 0) {
-        if (!waiting.has(key)) waiting.set(key, now_ms);
-        return { requeueAfter_ms: left_ms };
+      const leftMs = eviction.atMs - nowMs;
+      if (leftMs > 0) {
+        if (!waiting.has(key)) waiting.set(key, nowMs);
+        return { requeueAfterMs: leftMs };
       }
       waiting.delete(key);
       await evict(pod, key);

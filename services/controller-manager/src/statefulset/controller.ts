@@ -12,7 +12,7 @@ import {
 import { splitKey } from "@flotilla/client";
 import { claimantKeys, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { nextAvailable_ms } from "../shared/availability.ts";
+import { nextAvailableMs } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { ownedRevisions } from "../shared/revisions.ts";
@@ -52,7 +52,7 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
       const owned = await claim(context, StatefulSets, set, set.spec?.selector, Pods, candidates);
       const { current, update, collisionCount } = await findRevisions(client, set, setRevisions);
       const claimOf = (claimName: string) => claims.lister.get(claimName, namespace);
-      const plan = planStatefulSet({ set, pods: owned, claim: claimOf, current, update, now_ms: clock.now() });
+      const plan = planStatefulSet({ set, pods: owned, claim: claimOf, current, update, nowMs: clock.now() });
       // If the cache does not show our last step yet, we must not repeat it.
       const error = isCurrent ? await podControl.execute(key, set, plan.phases) : undefined;
       const status = { ...plan.status, collisionCount };
@@ -60,11 +60,11 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
       if (error) throw error;
       await truncateHistory(client, set, setRevisions, new Set([current.name, update.name, ...owned.map(revisionOf)]));
       const waits = [
-        nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now()),
+        nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now()),
         plan.waitsForClaim ? CLAIM_POLL_INTERVAL_MS : undefined,
       ];
       const next = waits.filter((wait) => wait !== undefined);
-      return next.length > 0 ? { requeueAfter_ms: Math.min(...next) } : undefined;
+      return next.length > 0 ? { requeueAfterMs: Math.min(...next) } : undefined;
     },
   });
 

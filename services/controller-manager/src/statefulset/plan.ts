@@ -28,7 +28,7 @@ export interface StatefulSetView {
   /** The revisions before and after the current update. */
   current: Revision;
   update: Revision;
-  now_ms: number;
+  nowMs: number;
 }
 
 export type Step =
@@ -157,8 +157,8 @@ function rollingUpdate(view: StatefulSetView, replicas: Slot[], deleted: Readonl
 
 const isAlive = (pod: Pod): boolean => !isPodTerminating(pod);
 const isRunningAndReady = (pod: Pod): boolean => pod.status?.phase === "Running" && isPodReady(pod);
-const isAvailable = ({ set, now_ms }: StatefulSetView, pod: Pod): boolean =>
-  isRunningAndReady(pod) && isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now_ms);
+const isAvailable = ({ set, nowMs }: StatefulSetView, pod: Pod): boolean =>
+  isRunningAndReady(pod) && isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, nowMs);
 const isUnavailable = (view: StatefulSetView, pod: Pod): boolean => isPodTerminating(pod) || !isAvailable(view, pod);
 
 function statusOf(view: StatefulSetView): StatefulSetStatus {

@@ -35,9 +35,9 @@ export function startControllers(
   };
   for (const one of start) one(context);
   informers.start(stop.signal);
-  /** Advances the clock by `delta_ms` and runs everything that is due. */
-  const run = async (delta_ms = 50) => {
-    for (let i = 0; i < 10; i++) await clock.advanceAsync(delta_ms / 10);
+  /** Advances the clock by `deltaMs` and runs everything that is due. */
+  const run = async (deltaMs = 50) => {
+    for (let i = 0; i < 10; i++) await clock.advanceAsync(deltaMs / 10);
   };
   return { clock, api, context, extensionServer, run, stop };
 }

@@ -8,8 +8,8 @@ export function newJob(spec: object, name = "work"): Job {
 }
 
 /** The status of a finished Job, with the conditions that the API server requires. */
-export function finishedStatus(type: "Complete" | "Failed", now_ms: number): NonNullable<Job["status"]> {
-  const time = rfc3339(now_ms);
+export function finishedStatus(type: "Complete" | "Failed", nowMs: number): NonNullable<Job["status"]> {
+  const time = rfc3339(nowMs);
   const conditions = [type === "Complete" ? "SuccessCriteriaMet" : "FailureTarget", type].map((type) => ({
     type,
     status: "True" as const,

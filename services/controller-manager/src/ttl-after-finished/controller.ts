@@ -2,7 +2,7 @@ import { Jobs } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { expiry_ms } from "./expiry.ts";
+import { expiryMs } from "./expiry.ts";
 
 /** Deletes finished Jobs and their pods after ttlSecondsAfterFinished. */
 export function startTtlAfterFinishedController(context: Needs<"client" | "informers", "concurrentSyncs">): void {
@@ -15,19 +15,19 @@ export function startTtlAfterFinishedController(context: Needs<"client" | "infor
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const cached = jobs.lister.get(name, namespace);
-      const due_ms = cached && expiry_ms(cached);
-      if (due_ms === undefined) return undefined;
-      if (due_ms > clock.now()) return { requeueAfter_ms: due_ms - clock.now() };
+      const dueMs = cached && expiryMs(cached);
+      if (dueMs === undefined) return undefined;
+      if (dueMs > clock.now()) return { requeueAfterMs: dueMs - clock.now() };
       // The TTL may just have been extended, so the current object decides, and only that version is deleted.
       const fresh = await client.get(Jobs, name, { namespace });
       const { uid, resourceVersion } = fresh.metadata;
-      const left_ms = (expiry_ms(fresh) ?? Number.POSITIVE_INFINITY) - clock.now();
-      if (left_ms === Number.POSITIVE_INFINITY) return undefined;
-      if (left_ms > 0) return { requeueAfter_ms: left_ms };
+      const leftMs = (expiryMs(fresh) ?? Number.POSITIVE_INFINITY) - clock.now();
+      if (leftMs === Number.POSITIVE_INFINITY) return undefined;
+      if (leftMs > 0) return { requeueAfterMs: leftMs };
       await client.delete(Jobs, name, { namespace, propagationPolicy: "Foreground", preconditions: { uid, resourceVersion } });
       return undefined;
     },
   });
 
-  controller.watch(jobs, (job) => (expiry_ms(job) === undefined ? undefined : selfKey(job)));
+  controller.watch(jobs, (job) => (expiryMs(job) === undefined ? undefined : selfKey(job)));
 }

@@ -44,9 +44,9 @@ consul.local:53 {  # a stub domain
     forward . 10.150.0.1
 }`);
   assert.deepEqual(unsupported, []);
-  assert.deepEqual(servers[0]!.kubernetes, { domain: "cluster.local", ttl_seconds: 30, pods: true });
+  assert.deepEqual(servers[0]!.kubernetes, { domain: "cluster.local", ttlSeconds: 30, pods: true });
   assert.deepEqual(servers[0]!.forwards[0]!.servers, ["172.30.0.1:53"]);
-  assert.deepEqual(servers[0]!.forwards[0]!.cache, { success_seconds: 30, denial_seconds: 30 });
+  assert.deepEqual(servers[0]!.forwards[0]!.cache, { successSeconds: 30, denialSeconds: 30 });
   assert.deepEqual([servers[0]!.shuffle, servers[1]!.shuffle, servers[1]!.kubernetes], [true, false, undefined]);
   assert.deepEqual(servers[1]!.forwards[0]!.servers, ["10.150.0.1:53"]);
   const zoneOf = (name: string) => serverFor(servers, name)!.zones[0];
@@ -132,7 +132,7 @@ test("unsupported directives are reported, and the rest works", () => {
     "forward to https://9.9.9.9",
   ]);
   assert.deepEqual(servers[0]!.forwards[0]!.servers, ["8.8.8.8:5353", "tls://9.9.9.9:853"]);
-  assert.deepEqual(servers[0]!.forwards[0]!.cache, { success_seconds: 30, denial_seconds: 0 });
+  assert.deepEqual(servers[0]!.forwards[0]!.cache, { successSeconds: 30, denialSeconds: 0 });
 });
 
 test("a zone file answers for its zone, with relative names, aliases and wildcards", () => {

@@ -9,7 +9,7 @@ const TTL_SECONDS = 3600;
 export interface Hosts {
   addresses: Map<string, string[]>;
   names: Map<string, string[]>;
-  ttl_seconds: number;
+  ttlSeconds: number;
   zones: string[];
   /** Zones whose unknown names fall through to the next plugin. Undefined if there are none. */
   fallthrough: string[] | undefined;
@@ -22,7 +22,7 @@ export function readHosts({ args, block, line }: Directive, serverZones: string[
   const hosts: Hosts = {
     addresses: new Map(),
     names: new Map(),
-    ttl_seconds: TTL_SECONDS,
+    ttlSeconds: TTL_SECONDS,
     zones: zones.length > 0 ? zones : serverZones,
     fallthrough: undefined,
   };
@@ -31,11 +31,11 @@ export function readHosts({ args, block, line }: Directive, serverZones: string[
   for (const option of block) {
     if (/^[\da-fA-F]*[.:]/.test(option.name)) entries.push([option.name, ...option.args]);
     else if (option.name === "fallthrough") hosts.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
-    else if (option.name === "ttl") hosts.ttl_seconds = Number(option.args[0]);
+    else if (option.name === "ttl") hosts.ttlSeconds = Number(option.args[0]);
     else if (option.name === "no_reverse") reverse = false;
     else if (option.name !== "reload") throw new CorefileError(option.line, `hosts: unknown property "${option.name}"`);
   }
-  if (!(hosts.ttl_seconds > 0)) throw new CorefileError(line, "hosts: ttl must be a positive number");
+  if (!(hosts.ttlSeconds > 0)) throw new CorefileError(line, "hosts: ttl must be a positive number");
   for (const [ip, ...names] of entries) {
     if (ip === undefined) continue;
     for (const name of names.map(normalize)) {
@@ -57,7 +57,7 @@ export function answerHosts(hosts: Hosts, question: Question): Answer | undefine
   const name = normalize(question.name);
   const ip = addressOfReverse(name);
   if (ip === undefined && !hosts.zones.some((zone) => isWithin(name, zone))) return undefined;
-  const record = (type: "A" | "AAAA" | "PTR", data: string): Record => ({ type, name: question.name, ttl: hosts.ttl_seconds, data });
+  const record = (type: "A" | "AAAA" | "PTR", data: string): Record => ({ type, name: question.name, ttl: hosts.ttlSeconds, data });
   const addresses = hosts.addresses.get(name);
   const names = ip === undefined ? undefined : hosts.names.get(ip);
   const answer = (answers: Record[], rcode: Answer["rcode"] = "NOERROR"): Answer => ({

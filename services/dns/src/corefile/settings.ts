@@ -16,7 +16,7 @@ export interface ServerSettings {
   rewrites: Rewrite[];
   templates: Template[];
   hosts: Hosts | undefined;
-  kubernetes: { domain: string; ttl_seconds: number; pods: boolean } | undefined;
+  kubernetes: { domain: string; ttlSeconds: number; pods: boolean } | undefined;
   files: ZoneFile[];
   forwards: ForwardSettings[];
 }
@@ -29,14 +29,14 @@ export interface ForwardSettings {
   forceTcp: boolean;
   /** Server name to verify for DNS over TLS. */
   tlsName?: string;
-  concurrent_max: number;
+  maxConcurrent: number;
   cache: CacheSettings;
 }
 
 /** Maximum cache TTLs for positive and negative responses. Both are 0 if the server block has no cache. */
 export interface CacheSettings {
-  success_seconds: number;
-  denial_seconds: number;
+  successSeconds: number;
+  denialSeconds: number;
 }
 
 export interface CorefileContext {
@@ -50,7 +50,7 @@ const BUILT_IN = ["errors", "health", "ready", "prometheus", "reload", "loop"];
 const DEFAULT_TTL_SECONDS = 5;
 const CACHE_SECONDS = 3600;
 const DENIAL_SECONDS = 1800;
-const CONCURRENT_MAX = 1000;
+const MAX_CONCURRENT = 1000;
 
 /** Parses a Corefile into settings. `unsupported` lists the ignored directives. @throws CorefileError if the file is invalid */
 export function readCorefile(text: string, context: CorefileContext): { servers: ServerSettings[]; unsupported: string[] } {
@@ -101,15 +101,15 @@ function readServer(
 
 /** @param domain the cluster's domain, whose names are never in the cache */
 function cacheOf(directive: Directive | undefined, domain: string | undefined, reportUnsupported: (what: string) => void): CacheSettings {
-  if (!directive) return { success_seconds: 0, denial_seconds: 0 };
+  if (!directive) return { successSeconds: 0, denialSeconds: 0 };
   const both = Number(directive.args[0]);
-  const cache = { success_seconds: both || CACHE_SECONDS, denial_seconds: both || DENIAL_SECONDS };
+  const cache = { successSeconds: both || CACHE_SECONDS, denialSeconds: both || DENIAL_SECONDS };
   for (const { name, args } of directive.block) {
     // The first number is the cache's size, which is fixed here.
-    if (name === "success") cache.success_seconds = Number(args[1]) || cache.success_seconds;
-    else if (name === "denial") cache.denial_seconds = Number(args[1]) || cache.denial_seconds;
-    else if (name === "disable" && args.length === 1 && args[0] === "success") cache.success_seconds = 0;
-    else if (name === "disable" && args.length === 1 && args[0] === "denial") cache.denial_seconds = 0;
+    if (name === "success") cache.successSeconds = Number(args[1]) || cache.successSeconds;
+    else if (name === "denial") cache.denialSeconds = Number(args[1]) || cache.denialSeconds;
+    else if (name === "disable" && args.length === 1 && args[0] === "success") cache.successSeconds = 0;
+    else if (name === "disable" && args.length === 1 && args[0] === "denial") cache.denialSeconds = 0;
     else if (name !== "disable" || args.slice(1).some((zone) => domain === undefined || !isWithin(normalize(zone), domain)))
       reportUnsupported(`cache ${name}`);
   }
@@ -123,15 +123,15 @@ function readKubernetes(
 ): NonNullable<ServerSettings["kubernetes"]> {
   const [domain] = (args.length > 0 ? args.map(normalize) : zones).filter((zone) => !zone.endsWith("arpa"));
   if (!domain) throw new CorefileError(line, "kubernetes needs a zone");
-  const settings = { domain, ttl_seconds: DEFAULT_TTL_SECONDS, pods: false };
+  const settings = { domain, ttlSeconds: DEFAULT_TTL_SECONDS, pods: false };
   for (const { name, args } of block) {
-    if (name === "ttl") settings.ttl_seconds = Number(args[0]);
+    if (name === "ttl") settings.ttlSeconds = Number(args[0]);
     else if (name === "pods") {
       settings.pods = args[0] !== "disabled";
       if (args[0] === "verified") reportUnsupported("kubernetes pods verified (pods insecure is used)");
     } else if (name !== "fallthrough") reportUnsupported(`kubernetes ${name}`);
   }
-  if (!(settings.ttl_seconds >= 0 && settings.ttl_seconds <= 3600)) throw new CorefileError(line, "kubernetes: ttl must be from 0 to 3600");
+  if (!(settings.ttlSeconds >= 0 && settings.ttlSeconds <= 3600)) throw new CorefileError(line, "kubernetes: ttl must be from 0 to 3600");
   return settings;
 }
 
@@ -157,7 +157,7 @@ function readForward(
     servers,
     policy: "random",
     forceTcp: false,
-    concurrent_max: CONCURRENT_MAX,
+    maxConcurrent: MAX_CONCURRENT,
     cache,
   };
   for (const { name, args } of block) {
@@ -166,7 +166,7 @@ function readForward(
     else if (name === "tls_servername" && args[0]) settings.tlsName = args[0];
     else if (name === "policy" && /^(random|round_robin|sequential)$/.test(args[0] ?? ""))
       settings.policy = args[0] as ForwardSettings["policy"];
-    else if (name === "max_concurrent") settings.concurrent_max = Number(args[0]) || CONCURRENT_MAX;
+    else if (name === "max_concurrent") settings.maxConcurrent = Number(args[0]) || MAX_CONCURRENT;
     else if (name !== "prefer_udp") reportUnsupported(`forward ${name}`);
   }
   return [settings];

@@ -38,7 +38,7 @@ test("without authentication, a token from before a restore is eventually ignore
 
 test("requests that wait for the verification of a JWT keep their order, and later ones don't wait", async () => {
   const clock = new FakeClock();
-  const tokens = new JwtTokens(clock, { method: "HS256", privateKey: Buffer.from("secret"), publicKey: undefined, ttl_ms: 60_000 });
+  const tokens = new JwtTokens(clock, { method: "HS256", privateKey: Buffer.from("secret"), publicKey: undefined, ttlMs: 60_000 });
   const stateMachine = { auth: { enabled: true, revision: 3 } };
   const access = new Access({ stateMachine: stateMachine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
   const log: string[] = [];

@@ -89,13 +89,13 @@ export class Access {
   }
 
   /** Retries shortly, because another member issued the token and its log entry has not been applied here yet. */
-  private retryLater(call: Caller, token: string, action: (authInfo: AuthInfo) => void, waited_ms: number): void {
+  private retryLater(call: Caller, token: string, action: (authInfo: AuthInfo) => void, waitedMs: number): void {
     const { stateMachine, clock } = this.options;
     clock.setTimeout(() => {
       if (call.canceled) return;
       try {
         if (!this.isAhead(token)) return this.run(call, action);
-        if (waited_ms < CATCH_UP_MS) return this.retryLater(call, token, action, waited_ms + POLL_MS);
+        if (waitedMs < CATCH_UP_MS) return this.retryLater(call, token, action, waitedMs + POLL_MS);
         // Without authentication, tokens don't matter: this one may come from before a restore.
         if (!stateMachine.auth.enabled) return action(ANONYMOUS);
         throw rpcError("invalidAuthToken");

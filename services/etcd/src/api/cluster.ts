@@ -11,7 +11,7 @@ import type { ConfEntry } from "../node/state-machine.ts";
 import { PEER_PATH } from "../peer/peer.ts";
 import { type ApiContext, authenticated, headerOf, linearizable, reply } from "./context.ts";
 
-const LEARNERS_MAX = 1;
+const MAX_LEARNERS = 1;
 /** A learner may become a voter once it has this share of the leader's log (90 %, as in etcd). */
 const LEARNER_READY_RATIO = 0.9;
 
@@ -49,7 +49,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
     await linearizable(c);
     const all = [...stateMachine.members.values()];
     if (all.some((m) => m.peerURLs.some((url) => peerURLs.includes(url)))) throw rpcError("peerUrlExists");
-    if (isLearner && all.filter((m) => m.isLearner).length >= LEARNERS_MAX) throw rpcError("tooManyLearners");
+    if (isLearner && all.filter((m) => m.isLearner).length >= MAX_LEARNERS) throw rpcError("tooManyLearners");
     const id = memberId(peerURLs, c.clusterId, String(c.clock.now()));
     const member: Member = { id, name: "", peerURLs, clientURLs: [], isLearner };
     await propose(c, { steps: [{ op: isLearner ? "add-learner" : "add-voter", id }], member });

@@ -23,7 +23,7 @@ export interface ApiContext {
   readonly memberId: string;
   readonly access: Access;
   readonly header: HeaderWriter;
-  readonly limits: { request_bytes_max: number; txnOps_max: number; quota_bytes: number };
+  readonly limits: { maxRequestBytes: number; maxTxnOps: number; quotaBytes: number };
 }
 
 export const headerOf = (c: ApiContext, revision = c.replica.stateMachine.store.revision) => ({

@@ -3,7 +3,7 @@ import { Writer } from "@flotilla/rpc/transport";
 import { encodeEvent } from "../codec/kv-responses.ts";
 
 /** Limits the cached events, because a watcher that catches up can encode much of the history within one revision. */
-const CACHED_MAX = 4096;
+const MAX_CACHED = 4096;
 
 /**
  * Keeps encoded events, so that a change is encoded only once for all its watchers. The cache serves only the revision that is
@@ -19,7 +19,7 @@ export class EventCache {
 
   /** Returns the versions as the events of a WatchResponse (its field 11). */
   join(versions: readonly Version[], withPrev: boolean, revision: number): Buffer {
-    if (revision !== this.revision || this.single[0].size + this.single[1].size > CACHED_MAX) this.clear(revision);
+    if (revision !== this.revision || this.single[0].size + this.single[1].size > MAX_CACHED) this.clear(revision);
     const first = versions[0]!;
     const last = versions[versions.length - 1]!;
     const known = this.joined[withPrev ? 1 : 0].get(first);

@@ -15,22 +15,22 @@ export function checkPut(p: PutOp): void {
   if (p.ignoreLease && p.lease !== "0") throw rpcError("leaseProvided");
 }
 
-const NESTED_TXN_SIZE_MAX = 4096;
+const MAX_NESTED_TXN_SIZE = 4096;
 
 /**
  * Returns how many comparisons and operations a transaction may have at all levels together. `--max-txn-ops` limits each list alone,
  * which would allow a million by nesting. They are decoded before the caller is authenticated, and checked against each other.
  */
-export const txnSizeMax = (ops_max: number): number => Math.max(NESTED_TXN_SIZE_MAX, 3 * ops_max);
+export const txnSizeMax = (maxOps: number): number => Math.max(MAX_NESTED_TXN_SIZE, 3 * maxOps);
 
-export function checkTxn(t: TxnOp, ops_max: number): void {
-  if (Math.max(t.compare.length, t.success.length, t.failure.length) > ops_max) throw rpcError("tooManyOps");
+export function checkTxn(t: TxnOp, maxOps: number): void {
+  if (Math.max(t.compare.length, t.success.length, t.failure.length) > maxOps) throw rpcError("tooManyOps");
   for (const c of t.compare) if (c.key.length === 0) throw rpcError("emptyKey");
   for (const op of [...t.success, ...t.failure]) {
     if (op.kind === "put") checkPut(op.put);
     else if (op.kind === "range") checkRange(op.range);
     else if (op.kind === "delete") checkRange(op.delete);
-    else checkTxn(op.txn, ops_max - Math.max(t.compare.length, t.success.length, t.failure.length));
+    else checkTxn(op.txn, maxOps - Math.max(t.compare.length, t.success.length, t.failure.length));
   }
   collectWrites(t.success);
   collectWrites(t.failure);

@@ -14,7 +14,7 @@ import { checkQuota } from "./quota.ts";
 export function serveKv(router: Router, c: ApiContext): void {
   const { stateMachine } = c.replica;
   const write = (call: UnaryCall, kind: CommandKind, request: Buffer, decoded: unknown, respond: (r: Result) => void) => {
-    if (request.length > c.limits.request_bytes_max) throw rpcError("requestTooLarge");
+    if (request.length > c.limits.maxRequestBytes) throw rpcError("requestTooLarge");
     // The log keeps the payload in memory, so the payload must not share the connection's buffer.
     c.access.run(call, (authInfo) =>
       propose(c, authInfo, kind, request, decoded, (result) => {
@@ -75,8 +75,8 @@ export function serveKv(router: Router, c: ApiContext): void {
   });
 
   router.unary("/etcdserverpb.KV/Txn", (request, call) => {
-    const op = txnOf(request, txnSizeMax(c.limits.txnOps_max));
-    checkTxn(op, c.limits.txnOps_max);
+    const op = txnOf(request, txnSizeMax(c.limits.maxTxnOps));
+    checkTxn(op, c.limits.maxTxnOps);
     if (isReadOnly(op)) {
       return read(call, isSerializable(op), (authInfo) => {
         c.access.authorizer(authInfo)?.txn(op);

@@ -27,7 +27,7 @@ export function serveLease(router: Router, c: ApiContext): void {
       stateMachine.auth.requireUser(authInfo);
       propose(c, authInfo, "lease-grant", payload, undefined, (result) => {
         if (result instanceof Error) call.fail(result);
-        else if (result.kind === "lease-grant") reply(c, call, rpc.LeaseGrantResponse, { ID: result.id, TTL: result.ttl_s });
+        else if (result.kind === "lease-grant") reply(c, call, rpc.LeaseGrantResponse, { ID: result.id, TTL: result.ttlSeconds });
       });
     });
   });
@@ -54,9 +54,9 @@ export function serveLease(router: Router, c: ApiContext): void {
       const { ID } = decode(rpc.LeaseKeepAliveRequest, bytes);
       renewing++;
       onLeader(c, "LeaseKeepAlive", ID, renewLease).then(
-        ({ ttl_s }) => {
+        ({ ttlSeconds }) => {
           // The response for a lease that no longer exists has a TTL of 0, as in etcd.
-          call.send(encode(rpc.LeaseKeepAliveResponse, { header: headerOf(c), ID, TTL: Math.max(0, ttl_s) }));
+          call.send(encode(rpc.LeaseKeepAliveResponse, { header: headerOf(c), ID, TTL: Math.max(0, ttlSeconds) }));
           renewing--;
           endWhenDone();
         },
@@ -74,12 +74,12 @@ export function serveLease(router: Router, c: ApiContext): void {
     await linearizable(c);
     // Listing the attached keys requires read permission on them.
     if (keys) c.access.authorizer(authInfo)?.leaseKeys(ID);
-    const { ttl_s, granted_s } = await onLeader(c, "LeaseTimeToLive", ID, leaseTimes);
-    const attached = keys && ttl_s >= 0 ? [...(stateMachine.lessor.get(ID)?.keys ?? [])].sort() : [];
+    const { ttlSeconds, grantedSeconds } = await onLeader(c, "LeaseTimeToLive", ID, leaseTimes);
+    const attached = keys && ttlSeconds >= 0 ? [...(stateMachine.lessor.get(ID)?.keys ?? [])].sort() : [];
     reply(c, call, rpc.LeaseTimeToLiveResponse, {
       ID,
-      TTL: ttl_s,
-      grantedTTL: granted_s,
+      TTL: ttlSeconds,
+      grantedTTL: grantedSeconds,
       keys: attached.map((k) => Buffer.from(k, "latin1")),
     });
   };

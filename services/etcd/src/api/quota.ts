@@ -9,10 +9,10 @@ import type { ApiContext } from "./context.ts";
  * alarm.
  * @throws RpcError if the alarm is already set
  */
-export function checkQuota(c: ApiContext, call: UnaryCall, request_bytes: number): boolean {
+export function checkQuota(c: ApiContext, call: UnaryCall, requestBytes: number): boolean {
   const { stateMachine } = c.replica;
   if (stateMachine.hasNoSpace) throw rpcError("noSpace");
-  if (c.limits.quota_bytes <= 0 || stateMachine.store.bytes + request_bytes <= c.limits.quota_bytes) return true;
+  if (c.limits.quotaBytes <= 0 || stateMachine.store.bytes + requestBytes <= c.limits.quotaBytes) return true;
   const entry = { memberId: Number(c.memberId), alarm: NOSPACE, on: true };
   c.replica.propose("alarm", Buffer.from(JSON.stringify(entry)), undefined, () => call.fail(rpcError("noSpace")));
   return false;

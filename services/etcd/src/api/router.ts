@@ -7,7 +7,7 @@ import type { Replica } from "../node/replica.ts";
 import { tracedHandler } from "./tracing.ts";
 
 /** Streams that require a leader are closed after this many consecutive checks without one. */
-const NO_LEADER_CHECKS_MAX = 3;
+const MAX_NO_LEADER_CHECKS = 3;
 
 const RANGE = "/etcdserverpb.KV/Range";
 const STATUS = "/etcdserverpb.Maintenance/Status";
@@ -27,17 +27,17 @@ export class ClientRouter extends Router {
   private readonly timer: Timer;
   private readonly tracer: Tracer | undefined;
 
-  constructor(message_bytes_max: number, replica: Replica, clock: Clock, election_ms: number, tracer?: Tracer) {
-    super(message_bytes_max);
+  constructor(maxMessageBytes: number, replica: Replica, clock: Clock, electionMs: number, tracer?: Tracer) {
+    super(maxMessageBytes);
     this.replica = replica;
     this.tracer = tracer;
     let missed = 0;
     this.timer = clock.setInterval(() => {
       missed = replica.node.leader === 0 ? missed + 1 : 0;
-      if (missed < NO_LEADER_CHECKS_MAX) return;
+      if (missed < MAX_NO_LEADER_CHECKS) return;
       for (const call of this.requiringLeader) call.fail(rpcError("noLeader"));
       this.requiringLeader.clear();
-    }, election_ms);
+    }, electionMs);
   }
 
   override unary(path: string, handler: UnaryHandler): void {

@@ -11,9 +11,9 @@ import { serveMaintenance } from "./maintenance.ts";
 import { serveWatch } from "./watch.ts";
 
 /** Registers all services of etcd's client API. */
-export function serveClientApi(router: Router, c: ApiContext, progressNotify_ms: number): { stop(): void } {
+export function serveClientApi(router: Router, c: ApiContext, progressNotifyMs: number): { stop(): void } {
   serveKv(router, c);
-  const watch = serveWatch(router, c, progressNotify_ms);
+  const watch = serveWatch(router, c, progressNotifyMs);
   serveLease(router, c);
   serveCluster(router, c);
   serveMaintenance(router, c);

@@ -25,7 +25,7 @@ interface ActiveWatch {
 }
 
 /** Serves etcdserverpb.Watch, where one stream carries many watches. */
-export function serveWatch(router: Router, c: ApiContext, progressNotify_ms: number): { stop(): void } {
+export function serveWatch(router: Router, c: ApiContext, progressNotifyMs: number): { stop(): void } {
   const sessions = new Set<WatchSession>();
   const cache = new EventCache();
   router.streaming("/etcdserverpb.Watch/Watch", (call) => {
@@ -38,7 +38,7 @@ export function serveWatch(router: Router, c: ApiContext, progressNotify_ms: num
   });
   const timer = c.clock.setInterval(() => {
     for (const session of sessions) session.progressDue();
-  }, progressNotify_ms);
+  }, progressNotifyMs);
   return { stop: () => timer.cancel() };
 }
 
@@ -183,10 +183,10 @@ class WatchSession implements WatchSink {
   }
 
   private sendFragments(open: ActiveWatch, versions: Version[], revision: number): void {
-    const fragment_bytes = this.c.limits.request_bytes_max + GRPC_OVERHEAD_BYTES;
+    const fragmentBytes = this.c.limits.maxRequestBytes + GRPC_OVERHEAD_BYTES;
     for (let from = 0; from < versions.length; ) {
       let to = from;
-      for (let bytes = 0; to < versions.length && (to === from || bytes < fragment_bytes); to++) bytes += sizeOf(versions[to]!);
+      for (let bytes = 0; to < versions.length && (to === from || bytes < fragmentBytes); to++) bytes += sizeOf(versions[to]!);
       const events = this.cache.join(versions.slice(from, to), open.prevKv, revision);
       this.send(open.id, revision, (w) => w.bool(0x38, to < versions.length).raw(events), events.length);
       from = to;

@@ -11,7 +11,7 @@ export interface JwtOptions {
   readonly publicKey: Buffer | undefined;
   readonly privateKey: Buffer | undefined;
   readonly method: string;
-  readonly ttl_ms: number;
+  readonly ttlMs: number;
 }
 
 interface Keys {
@@ -19,11 +19,11 @@ interface Keys {
   readonly verifying: KeyObject | Uint8Array;
 }
 
-const CACHED_MAX = 4096;
+const MAX_CACHED = 4096;
 /** Unauthenticated clients can start verifications, which run in the thread pool that disk writes need too. */
-const PENDING_MAX = 1024;
+const MAX_PENDING = 1024;
 /** RFC 7518, section 3.3. jose rejects shorter keys. */
-const RSA_BITS_MIN = 2048;
+const MIN_RSA_BITS = 2048;
 const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1", ES512: "secp521r1" };
 
 /**
@@ -35,16 +35,16 @@ const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1"
 export class JwtTokens {
   private readonly clock: Clock;
   private readonly method: string;
-  private readonly ttl_ms: number;
+  private readonly ttlMs: number;
   private readonly keys: Keys;
-  private readonly valid = new Map<string, { authInfo: AuthInfo; expires_ms: number }>();
+  private readonly valid = new Map<string, { authInfo: AuthInfo; expiresMs: number }>();
   private readonly pending = new Map<string, Promise<AuthInfo | undefined>>();
 
   /** @throws Error if the method is unknown, or its key is missing or of the wrong type */
   constructor(clock: Clock, options: JwtOptions) {
     this.clock = clock;
     this.method = options.method;
-    this.ttl_ms = options.ttl_ms;
+    this.ttlMs = options.ttlMs;
     this.keys = loadKeys(options);
   }
 
@@ -53,14 +53,14 @@ export class JwtTokens {
     if (!this.keys.signing) throw new Error("auth: cannot sign tokens: --auth-token names no priv-key");
     return new SignJWT({ username: user, revision })
       .setProtectedHeader({ alg: this.method, typ: "JWT" })
-      .setExpirationTime(Math.floor((this.clock.now() + this.ttl_ms) / 1000))
+      .setExpirationTime(Math.floor((this.clock.now() + this.ttlMs) / 1000))
       .sign(this.keys.signing);
   }
 
   /** Returns the user of a token that `verify` has accepted and that has not expired since. */
   cached(token: string): AuthInfo | undefined {
     const entry = this.valid.get(token);
-    return entry && entry.expires_ms > this.clock.now() ? entry.authInfo : undefined;
+    return entry && entry.expiresMs > this.clock.now() ? entry.authInfo : undefined;
   }
 
   /**
@@ -70,7 +70,7 @@ export class JwtTokens {
   verify(token: string): Promise<AuthInfo | undefined> {
     const pending = this.pending.get(token);
     if (pending) return pending;
-    if (this.pending.size >= PENDING_MAX) return Promise.reject(rpcError("tooManyRequests"));
+    if (this.pending.size >= MAX_PENDING) return Promise.reject(rpcError("tooManyRequests"));
     const result = this.verifyAndCache(token).finally(() => this.pending.delete(token));
     this.pending.set(token, result);
     return result;
@@ -84,8 +84,8 @@ export class JwtTokens {
       if (typeof username !== "string" || typeof revision !== "number" || exp === undefined) return undefined;
       const authInfo = { user: username, revision };
       const [oldest] = this.valid.keys();
-      if (oldest !== undefined && this.valid.size >= CACHED_MAX) this.valid.delete(oldest);
-      this.valid.set(token, { authInfo, expires_ms: exp * 1000 });
+      if (oldest !== undefined && this.valid.size >= MAX_CACHED) this.valid.delete(oldest);
+      this.valid.set(token, { authInfo, expiresMs: exp * 1000 });
       return authInfo;
     } catch (error) {
       if (error instanceof JOSEError) return undefined;
@@ -115,5 +115,5 @@ function checkKeyType({ asymmetricKeyType: type, asymmetricKeyDetails: details }
     if (type !== "ed25519") throw needs("an Ed25519 key");
   } else if (method.startsWith("ES")) {
     if (details?.namedCurve !== CURVES[method]) throw needs(`an ECDSA key on the curve ${CURVES[method]}`);
-  } else if (type !== "rsa" || (details?.modulusLength ?? 0) < RSA_BITS_MIN) throw needs(`an RSA key of at least ${RSA_BITS_MIN} bits`);
+  } else if (type !== "rsa" || (details?.modulusLength ?? 0) < MIN_RSA_BITS) throw needs(`an RSA key of at least ${MIN_RSA_BITS} bits`);
 }

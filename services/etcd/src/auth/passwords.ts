@@ -10,15 +10,15 @@ export interface Bcrypt {
   hash(password: string, setting: string): Promise<string>;
 }
 
-export const BCRYPT_COST_MIN = 4;
+export const MIN_BCRYPT_COST = 4;
 /** Each step doubles the work, and this cost takes several seconds. etcd allows 31, which takes days. */
-export const BCRYPT_COST_MAX = 16;
+export const MAX_BCRYPT_COST = 16;
 const SALT_BYTES = 16;
 const SETTING_LENGTH = 29;
 /** bcrypt ignores everything after 72 bytes. One more UTF-16 code unit keeps a surrogate pair at that position whole. */
-const PASSWORD_LENGTH_MAX = 73;
+const MAX_PASSWORD_LENGTH = 73;
 /** Limits the passwords that wait to be hashed, because unauthenticated clients can send them. */
-const WAITING_MAX = 64;
+const MAX_WAITING = 64;
 const HASH = /^\$2[aby]\$(\d\d)\$[./A-Za-z0-9]{53}$/;
 
 /**
@@ -50,12 +50,12 @@ export class Passwords {
    */
   async matches(password: string, hash: string): Promise<boolean> {
     const cost = Number(HASH.exec(hash)?.[1] ?? 0);
-    if (cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX) return false;
+    if (cost < MIN_BCRYPT_COST || cost > MAX_BCRYPT_COST) return false;
     return timingSafeEqual(Buffer.from(await this.enqueue(password, hash.slice(0, SETTING_LENGTH))), Buffer.from(hash));
   }
 
   private enqueue(password: string, setting: string): Promise<string> {
-    if (this.mutex.pending >= WAITING_MAX) return Promise.reject(rpcError("tooManyRequests"));
-    return this.mutex.runExclusive(() => this.bcrypt.hash(password.slice(0, PASSWORD_LENGTH_MAX), setting));
+    if (this.mutex.pending >= MAX_WAITING) return Promise.reject(rpcError("tooManyRequests"));
+    return this.mutex.runExclusive(() => this.bcrypt.hash(password.slice(0, MAX_PASSWORD_LENGTH), setting));
   }
 }

@@ -4,7 +4,7 @@ import { FlagError } from "@flotilla/process/flags.ts";
 import { type JwtOptions, JwtTokens } from "./jwt.ts";
 import { SimpleTokens } from "./simple-tokens.ts";
 
-export type TokenSpec = { kind: "simple" } | { kind: "jwt"; publicKeyFile: string; privateKeyFile: string; method: string; ttl_ms: number };
+export type TokenSpec = { kind: "simple" } | { kind: "jwt"; publicKeyFile: string; privateKeyFile: string; method: string; ttlMs: number };
 
 const JWT_TTL_MS = 300_000;
 const JWT_OPTIONS = ["sign-method", "pub-key", "priv-key", "ttl"];
@@ -28,14 +28,14 @@ export function parseTokenSpec(text: string): TokenSpec {
   const method = options.get("sign-method");
   if (!method) throw new FlagError("--auth-token: jwt needs sign-method");
   const ttl = options.get("ttl");
-  const ttl_ms = ttl === undefined ? JWT_TTL_MS : parseDuration(ttl);
-  if (!ttl_ms || ttl_ms < 0) throw new FlagError(`--auth-token: ttl "${ttl}" is not a duration`);
-  return { kind, method, ttl_ms, publicKeyFile: options.get("pub-key") ?? "", privateKeyFile: options.get("priv-key") ?? "" };
+  const ttlMs = ttl === undefined ? JWT_TTL_MS : parseDuration(ttl);
+  if (!ttlMs || ttlMs < 0) throw new FlagError(`--auth-token: ttl "${ttl}" is not a duration`);
+  return { kind, method, ttlMs, publicKeyFile: options.get("pub-key") ?? "", privateKeyFile: options.get("priv-key") ?? "" };
 }
 
 /** @throws Error if a key file cannot be read or doesn't fit the method */
-export function createTokens(spec: TokenSpec, simpleTtl_s: number, clock: Clock): SimpleTokens | JwtTokens {
-  if (spec.kind === "simple") return new SimpleTokens(clock, simpleTtl_s);
+export function createTokens(spec: TokenSpec, simpleTtlSeconds: number, clock: Clock): SimpleTokens | JwtTokens {
+  if (spec.kind === "simple") return new SimpleTokens(clock, simpleTtlSeconds);
   const file = (path: string) => (path === "" ? undefined : readFileSync(path));
   const options: JwtOptions = { ...spec, publicKey: file(spec.publicKeyFile), privateKey: file(spec.privateKeyFile) };
   return new JwtTokens(clock, options);

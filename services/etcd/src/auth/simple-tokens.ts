@@ -5,25 +5,25 @@ import type { AuthInfo } from "./types.ts";
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const PREFIX_LETTERS = 16;
 /** If there are more tokens than this, the least recently used ones are dropped, and their clients have to authenticate again. */
-const TOKENS_MAX = 100_000;
+const MAX_TOKENS = 100_000;
 
 /**
- * etcd's `simple` tokens: random strings that identify a user. Every member learns them from the log. A token expires `ttl_s`
+ * etcd's `simple` tokens: random strings that identify a user. Every member learns them from the log. A token expires `ttlSeconds`
  * after its last use.
  */
 export class SimpleTokens implements TokenSink {
-  private readonly tokens = new Map<string, { user: string; expires_ms: number }>();
+  private readonly tokens = new Map<string, { user: string; expiresMs: number }>();
   private readonly clock: Clock;
-  private readonly ttl_ms: number;
+  private readonly ttlMs: number;
 
-  constructor(clock: Clock, ttl_s: number) {
+  constructor(clock: Clock, ttlSeconds: number) {
     this.clock = clock;
-    this.ttl_ms = ttl_s * 1000;
+    this.ttlMs = ttlSeconds * 1000;
   }
 
   assign(token: string, user: string): void {
     this.prune();
-    this.tokens.set(token, { user, expires_ms: this.clock.monotonic() + this.ttl_ms });
+    this.tokens.set(token, { user, expiresMs: this.clock.monotonic() + this.ttlMs });
   }
 
   invalidateUser(user: string): void {
@@ -38,17 +38,17 @@ export class SimpleTokens implements TokenSink {
   verify(token: string, revision: number): AuthInfo | undefined {
     const found = this.tokens.get(token);
     const now = this.clock.monotonic();
-    if (!found || found.expires_ms <= now) return undefined;
+    if (!found || found.expiresMs <= now) return undefined;
     // Moves the token to the end of the map, which is sorted by last use.
     this.tokens.delete(token);
-    this.tokens.set(token, { user: found.user, expires_ms: now + this.ttl_ms });
+    this.tokens.set(token, { user: found.user, expiresMs: now + this.ttlMs });
     return { user: found.user, revision };
   }
 
   private prune(): void {
     const now = this.clock.monotonic();
     for (const [token, t] of this.tokens) {
-      if (t.expires_ms > now && this.tokens.size < TOKENS_MAX) return;
+      if (t.expiresMs > now && this.tokens.size < MAX_TOKENS) return;
       this.tokens.delete(token);
     }
   }

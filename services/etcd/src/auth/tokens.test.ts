@@ -44,7 +44,7 @@ const KEYS: Record<string, { publicKey: Buffer | undefined; privateKey: Buffer }
 for (const [method, keys] of Object.entries(KEYS)) {
   test(`${method} tokens contain the user and the revision, and cannot be changed`, async () => {
     const clock = new FakeClock();
-    const tokens = new JwtTokens(clock, { ...keys, method, ttl_ms: 60_000 });
+    const tokens = new JwtTokens(clock, { ...keys, method, ttlMs: 60_000 });
     const token = await tokens.issue({ user: "alice", revision: 9 });
     assert.equal(tokens.cached(token), undefined);
     assert.deepEqual(await tokens.verify(token), { user: "alice", revision: 9 });
@@ -70,15 +70,15 @@ for (const [method, keys] of Object.entries(KEYS)) {
 
 test("a member that has only the public key can check tokens but not issue them", async () => {
   const clock = new FakeClock();
-  const signer = new JwtTokens(clock, { ...rsa, method: "RS256", ttl_ms: 60_000 });
-  const verifyOnly = new JwtTokens(clock, { publicKey: rsa.publicKey, privateKey: undefined, method: "RS256", ttl_ms: 60_000 });
+  const signer = new JwtTokens(clock, { ...rsa, method: "RS256", ttlMs: 60_000 });
+  const verifyOnly = new JwtTokens(clock, { publicKey: rsa.publicKey, privateKey: undefined, method: "RS256", ttlMs: 60_000 });
   assert.deepEqual(await verifyOnly.verify(await signer.issue({ user: "a", revision: 1 })), { user: "a", revision: 1 });
   await assert.rejects(verifyOnly.issue({ user: "a", revision: 1 }), /priv-key/);
 });
 
 test("a key that doesn't match the sign method is rejected at startup", () => {
   for (const method of ["ES256", "EdDSA"])
-    assert.throws(() => new JwtTokens(new FakeClock(), { ...rsa, method, ttl_ms: 1000 }), /sign-method \w+ needs an/);
+    assert.throws(() => new JwtTokens(new FakeClock(), { ...rsa, method, ttlMs: 1000 }), /sign-method \w+ needs an/);
 });
 
 test("--auth-token is parsed as in etcd", () => {
@@ -86,7 +86,7 @@ test("--auth-token is parsed as in etcd", () => {
   assert.deepEqual(parseTokenSpec("jwt,pub-key=a,priv-key=b,sign-method=RS256,ttl=10m"), {
     kind: "jwt",
     method: "RS256",
-    ttl_ms: 600_000,
+    ttlMs: 600_000,
     publicKeyFile: "a",
     privateKeyFile: "b",
   });

@@ -1,6 +1,6 @@
 const CHUNK_BYTES = 256 << 10;
 /** A larger piece of memory is allocated on its own, outside of the shared chunks. */
-const SHARED_BYTES_MAX = CHUNK_BYTES >> 4;
+const MAX_SHARED_BYTES = CHUNK_BYTES >> 4;
 
 /**
  * Allocates memory for log entries. They are freed in FIFO order, so all entries of a chunk are freed at about the same time. In Node's
@@ -11,7 +11,7 @@ export class Arena {
   private used = 0;
 
   take(length: number): Buffer {
-    if (length > SHARED_BYTES_MAX) return Buffer.allocUnsafeSlow(length);
+    if (length > MAX_SHARED_BYTES) return Buffer.allocUnsafeSlow(length);
     if (this.used + length > this.chunk.length) {
       this.chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
       this.used = 0;

@@ -35,7 +35,7 @@ test("KV requests that the generated code has written are decoded", () => {
   });
   const q = rangeOf(Buffer.from(rpc.RangeRequest.encode(range).finish()));
   assert.deepEqual(
-    [q.key, q.end, q.limit, q.revision, q.sort, q.countOnly, q.modRevision_min],
+    [q.key, q.end, q.limit, q.revision, q.sort, q.countOnly, q.minModRevision],
     ["k\0\xff", "z", 5, 9, { target: "mod", descending: true }, true, 2],
   );
   const del = rpc.DeleteRangeRequest.encode(rpc.DeleteRangeRequest.create({ key, rangeEnd: Buffer.from([0]), prevKv: true })).finish();

@@ -19,7 +19,7 @@ export interface CompactRequest {
 }
 
 /** More deeply nested transactions are rejected, because they could overflow the stack. */
-const TXN_DEPTH_MAX = 64;
+const MAX_TXN_DEPTH = 64;
 const SORT_TARGETS: SortTarget[] = ["key", "version", "create", "mod", "value"];
 const RESULTS: Compare["result"][] = ["equal", "greater", "less", "not-equal"];
 const TARGETS: Compare["target"][] = ["version", "create", "mod", "value", "lease"];
@@ -33,10 +33,10 @@ export function decodeRange(r: Reader): RangeRequest {
     sort: undefined,
     countOnly: false,
     keysOnly: false,
-    modRevision_min: 0,
-    modRevision_max: 0,
-    createRevision_min: 0,
-    createRevision_max: 0,
+    minModRevision: 0,
+    maxModRevision: 0,
+    minCreateRevision: 0,
+    maxCreateRevision: 0,
     serializable: false,
     sortIsValid: true,
   };
@@ -52,10 +52,10 @@ export function decodeRange(r: Reader): RangeRequest {
     else if (tag === 0x38) q.serializable = r.bool();
     else if (tag === 0x40) q.keysOnly = r.bool();
     else if (tag === 0x48) q.countOnly = r.bool();
-    else if (tag === 0x50) q.modRevision_min = r.int();
-    else if (tag === 0x58) q.modRevision_max = r.int();
-    else if (tag === 0x60) q.createRevision_min = r.int();
-    else if (tag === 0x68) q.createRevision_max = r.int();
+    else if (tag === 0x50) q.minModRevision = r.int();
+    else if (tag === 0x58) q.maxModRevision = r.int();
+    else if (tag === 0x60) q.minCreateRevision = r.int();
+    else if (tag === 0x68) q.maxCreateRevision = r.int();
     else r.skip(tag);
   }
   q.sortIsValid = order <= 2 && target < SORT_TARGETS.length;
@@ -107,7 +107,7 @@ interface TxnBudget {
 }
 
 function decodeTxn(r: Reader, budget: TxnBudget, depth: number): TxnOp {
-  if (depth > TXN_DEPTH_MAX) throw new WireError("transactions nested too deeply");
+  if (depth > MAX_TXN_DEPTH) throw new WireError("transactions nested too deeply");
   const t: TxnOp = { compare: [], success: [], failure: [] };
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
     if (budget.left-- === 0) throw rpcError("tooManyOps");
@@ -157,6 +157,6 @@ function decodeCompare(r: Reader): Compare {
 export const rangeOf = (request: Buffer) => decodeRange(new Reader(request));
 export const putOf = (request: Buffer) => decodePut(new Reader(request));
 export const deleteOf = (request: Buffer) => decodeDelete(new Reader(request));
-/** @param size_max the most comparisons and operations at all levels together. Entries of the log have been checked already */
-export const txnOf = (request: Buffer, size_max = Number.POSITIVE_INFINITY) => decodeTxn(new Reader(request), { left: size_max }, 0);
+/** @param maxSize the most comparisons and operations at all levels together. Entries of the log have been checked already */
+export const txnOf = (request: Buffer, maxSize = Number.POSITIVE_INFINITY) => decodeTxn(new Reader(request), { left: maxSize }, 0);
 export const compactOf = (request: Buffer) => decodeCompact(new Reader(request));

@@ -7,28 +7,28 @@ import type { Faults } from "./state.ts";
  */
 export function skewedClock(inner: Clock, faults: Faults): Clock {
   let rate = 1;
-  let inner_ms = inner.monotonic();
-  let skewed_ms = inner_ms;
+  let innerMs = inner.monotonic();
+  let skewedMs = innerMs;
   /** Returns how far the wrong rate has moved the clock by now. */
-  const drifted_ms = () => skewed_ms - inner_ms;
+  const driftedMs = () => skewedMs - innerMs;
 
   const advance = (): void => {
-    const now_ms = inner.monotonic();
-    skewed_ms += (now_ms - inner_ms) * rate;
-    inner_ms = now_ms;
-    rate = 1 + faults.current.clock.drift_ppm / 1e6;
+    const nowMs = inner.monotonic();
+    skewedMs += (nowMs - innerMs) * rate;
+    innerMs = nowMs;
+    rate = 1 + faults.current.clock.driftPpm / 1e6;
   };
-  const skewedTimeout = (fn: () => void, delay_ms: number): Timer => {
+  const skewedTimeout = (fn: () => void, delayMs: number): Timer => {
     advance();
-    return inner.setTimeout(fn, delay_ms / rate);
+    return inner.setTimeout(fn, delayMs / rate);
   };
-  const skewedInterval = (fn: () => void, period_ms: number): Timer => {
+  const skewedInterval = (fn: () => void, periodMs: number): Timer => {
     let timer: Timer;
     const next = () => {
       timer = skewedTimeout(() => {
         next();
         fn();
-      }, period_ms);
+      }, periodMs);
     };
     next();
     return { cancel: () => timer.cancel() };
@@ -36,11 +36,11 @@ export function skewedClock(inner: Clock, faults: Faults): Clock {
   return {
     now() {
       advance();
-      return inner.now() + drifted_ms() + faults.current.clock.offset_ms;
+      return inner.now() + driftedMs() + faults.current.clock.offsetMs;
     },
     monotonic() {
       advance();
-      return skewed_ms;
+      return skewedMs;
     },
     setTimeout: skewedTimeout,
     setInterval: skewedInterval,

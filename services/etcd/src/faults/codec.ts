@@ -10,13 +10,13 @@ const { BOTH, OUT, IN } = pb.LinkFault_Direction;
 export function toMessage({ disk, network, clock }: Partial<FaultSet>): pb.FaultSet {
   return {
     disk: disk && {
-      syncDelayMs: disk.sync_delay_ms,
-      syncFailurePermille: disk.syncFailure_permille,
+      syncDelayMs: disk.syncDelayMs,
+      syncFailurePermille: disk.syncFailurePermille,
       full: disk.full,
-      fullAfterBytes: disk.fullAfter_bytes,
+      fullAfterBytes: disk.fullAfterBytes,
     },
     network: network && { links: network.map(linkToMessage) },
-    clock: clock && { offsetMs: clock.offset_ms, driftPpm: clock.drift_ppm },
+    clock: clock && { offsetMs: clock.offsetMs, driftPpm: clock.driftPpm },
   };
 }
 
@@ -24,10 +24,10 @@ const linkToMessage = (link: LinkFault): pb.LinkFault => ({
   peer: link.peer,
   direction: { both: BOTH, out: OUT, in: IN }[link.direction],
   cut: link.cut,
-  dropPermille: link.drop_permille,
-  duplicatePermille: link.duplicate_permille,
-  delayPermille: link.delay_permille,
-  delayMs: link.delay_ms,
+  dropPermille: link.dropPermille,
+  duplicatePermille: link.duplicatePermille,
+  delayPermille: link.delayPermille,
+  delayMs: link.delayMs,
 });
 
 export const encodeSetRequest = (faults: Partial<FaultSet>): Buffer => encode(pb.SetFaultsRequest, { faults: toMessage(faults) });
@@ -46,10 +46,10 @@ export function decodeSetRequest(bytes: Buffer): Partial<FaultSet> {
 }
 
 const diskOf = (disk: pb.DiskFaults): DiskFaults => ({
-  sync_delay_ms: nonNegative(disk.syncDelayMs, "sync_delay_ms"),
-  syncFailure_permille: permille(disk.syncFailurePermille, "sync_failure_permille"),
+  syncDelayMs: nonNegative(disk.syncDelayMs, "sync_delay_ms"),
+  syncFailurePermille: permille(disk.syncFailurePermille, "sync_failure_permille"),
   full: disk.full,
-  fullAfter_bytes: nonNegative(disk.fullAfterBytes, "full_after_bytes"),
+  fullAfterBytes: nonNegative(disk.fullAfterBytes, "full_after_bytes"),
 });
 
 function linkOf(link: pb.LinkFault): LinkFault {
@@ -59,17 +59,17 @@ function linkOf(link: pb.LinkFault): LinkFault {
     peer: link.peer,
     direction,
     cut: link.cut,
-    drop_permille: permille(link.dropPermille, "drop_permille"),
-    duplicate_permille: permille(link.duplicatePermille, "duplicate_permille"),
-    delay_permille: permille(link.delayPermille, "delay_permille"),
-    delay_ms: nonNegative(link.delayMs, "delay_ms"),
+    dropPermille: permille(link.dropPermille, "drop_permille"),
+    duplicatePermille: permille(link.duplicatePermille, "duplicate_permille"),
+    delayPermille: permille(link.delayPermille, "delay_permille"),
+    delayMs: nonNegative(link.delayMs, "delay_ms"),
   };
 }
 
 /** A clock may run at half to twice its normal rate. */
 function clockOf({ offsetMs, driftPpm }: pb.ClockFaults): ClockFaults {
   if (driftPpm < -500_000 || driftPpm > 1_000_000) throw new WireError(`drift_ppm: must be between -500000 and 1000000, not ${driftPpm}`);
-  return { offset_ms: offsetMs, drift_ppm: driftPpm };
+  return { offsetMs, driftPpm };
 }
 
 function permille(value: number, field: string): number {

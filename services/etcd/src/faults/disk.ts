@@ -17,9 +17,9 @@ export function faultyDisk(inner: Disk, faults: Faults, deps: DiskFaultDeps): Di
     list: (path) => inner.list(path),
     read: (path) => inner.read(path),
     readInBackground: inner.readInBackground,
-    async open(path, keep_bytes) {
-      if (keep_bytes === 0 && faults.takeSpace(1) === 0) throw enospc(faults, "open");
-      return faultyFile(await inner.open(path, keep_bytes), faults, deps);
+    async open(path, keepBytes) {
+      if (keepBytes === 0 && faults.takeSpace(1) === 0) throw enospc(faults, "open");
+      return faultyFile(await inner.open(path, keepBytes), faults, deps);
     },
     async rename(from, to) {
       await injectDelay(faults, deps);
@@ -31,17 +31,17 @@ export function faultyDisk(inner: Disk, faults: Faults, deps: DiskFaultDeps): Di
 
 function faultyFile(inner: DiskFile, faults: Faults, deps: DiskFaultDeps): DiskFile {
   return {
-    async append(data, zeros_bytes) {
-      const fits_bytes = faults.takeSpace(data.length);
-      if (fits_bytes === data.length) return inner.append(data, zeros_bytes);
+    async append(data, zerosBytes) {
+      const fitsBytes = faults.takeSpace(data.length);
+      if (fitsBytes === data.length) return inner.append(data, zerosBytes);
       // Like the kernel, writes as much as fits and then fails.
-      await inner.append(data.subarray(0, fits_bytes));
+      await inner.append(data.subarray(0, fitsBytes));
       throw enospc(faults, "write");
     },
     async sync() {
       await injectDelay(faults, deps);
-      const { syncFailure_permille } = faults.current.disk;
-      if (syncFailure_permille > 0 && deps.random.next() * 1000 < syncFailure_permille) {
+      const { syncFailurePermille } = faults.current.disk;
+      if (syncFailurePermille > 0 && deps.random.next() * 1000 < syncFailurePermille) {
         faults.count("sync-failed");
         throw errno("EIO", "EIO: i/o error, fdatasync");
       }
@@ -49,21 +49,21 @@ function faultyFile(inner: DiskFile, faults: Faults, deps: DiskFaultDeps): DiskF
     },
     // While the disk has a fault, this method is missing. The log then calls `append` and `sync`, which inject the fault.
     get appendSynced() {
-      const { full, sync_delay_ms, syncFailure_permille } = faults.current.disk;
-      return full || sync_delay_ms > 0 || syncFailure_permille > 0 ? undefined : inner.appendSynced;
+      const { full, syncDelayMs, syncFailurePermille } = faults.current.disk;
+      return full || syncDelayMs > 0 || syncFailurePermille > 0 ? undefined : inner.appendSynced;
     },
     close: () => inner.close(),
   };
 }
 
 async function injectDelay(faults: Faults, { clock }: DiskFaultDeps): Promise<void> {
-  if (faults.current.disk.sync_delay_ms === 0) return;
+  if (faults.current.disk.syncDelayMs === 0) return;
   faults.count("sync-delayed");
-  const from_ms = clock.monotonic();
+  const fromMs = clock.monotonic();
   for (;;) {
-    const left_ms = faults.current.disk.sync_delay_ms - (clock.monotonic() - from_ms);
-    if (left_ms <= 0) return;
-    await sleep(clock, Math.min(left_ms, DELAY_STEP_MS));
+    const leftMs = faults.current.disk.syncDelayMs - (clock.monotonic() - fromMs);
+    if (leftMs <= 0) return;
+    await sleep(clock, Math.min(leftMs, DELAY_STEP_MS));
   }
 }
 

@@ -13,12 +13,12 @@ import { NetworkFaults } from "./network.ts";
 import { type FaultSet, Faults, HEALTHY, LINK_OK, type LinkFault } from "./state.ts";
 
 const ALL: FaultSet = {
-  disk: { sync_delay_ms: 1500, syncFailure_permille: 20, full: true, fullAfter_bytes: 4096 },
+  disk: { syncDelayMs: 1500, syncFailurePermille: 20, full: true, fullAfterBytes: 4096 },
   network: [
-    { peer: "m1", direction: "in", cut: true, drop_permille: 0, duplicate_permille: 0, delay_permille: 0, delay_ms: 0 },
-    { peer: "", direction: "out", cut: false, drop_permille: 10, duplicate_permille: 20, delay_permille: 300, delay_ms: 40 },
+    { peer: "m1", direction: "in", cut: true, dropPermille: 0, duplicatePermille: 0, delayPermille: 0, delayMs: 0 },
+    { peer: "", direction: "out", cut: false, dropPermille: 10, duplicatePermille: 20, delayPermille: 300, delayMs: 40 },
   ],
-  clock: { offset_ms: -3000, drift_ppm: -200_000 },
+  clock: { offsetMs: -3000, driftPpm: -200_000 },
 };
 
 test("faults are converted to and from their messages", () => {
@@ -39,9 +39,9 @@ test("fields that a request doesn't set stay unchanged, and invalid values are r
   faults.set(decodeSetRequest(encodeSetRequest({ network: [] })));
   assert.deepEqual(faults.current, { ...HEALTHY, clock: ALL.clock });
   for (const wrong of [
-    { network: [{ ...LINK_OK, drop_permille: 1001 }] },
-    { disk: { ...HEALTHY.disk, sync_delay_ms: -1 } },
-    { clock: { offset_ms: 0, drift_ppm: 2_000_000 } },
+    { network: [{ ...LINK_OK, dropPermille: 1001 }] },
+    { disk: { ...HEALTHY.disk, syncDelayMs: -1 } },
+    { clock: { offsetMs: 0, driftPpm: 2_000_000 } },
   ]) {
     assert.throws(() => decodeSetRequest(encodeSetRequest(wrong)), WireError);
   }
@@ -71,7 +71,7 @@ test("a full disk does a short write and then fails, and recovers when it has sp
   const faults = new Faults();
   const { disk, written } = memory();
   const file = await faultyDisk(disk, faults, { clock: new FakeClock(), random: seededRandom(1) }).open("wal", 0);
-  faults.set({ disk: { ...HEALTHY.disk, full: true, fullAfter_bytes: 6 } });
+  faults.set({ disk: { ...HEALTHY.disk, full: true, fullAfterBytes: 6 } });
   await file.append(Buffer.from("abcd"));
   await assert.rejects(file.append(Buffer.from("efgh")), { code: "ENOSPC" });
   assert.deepEqual(written, ["abcd", "ef"]);
@@ -85,7 +85,7 @@ test("a slow sync is delayed until the fault is cleared, and a failing one fails
   const faults = new Faults();
   const { disk, syncs } = memory();
   const file = await faultyDisk(disk, faults, { clock, random: seededRandom(1) }).open("wal", 0);
-  faults.set({ disk: { ...HEALTHY.disk, sync_delay_ms: 3000 } });
+  faults.set({ disk: { ...HEALTHY.disk, syncDelayMs: 3000 } });
   const first = file.sync();
   await clock.advanceAsync(2900);
   assert.equal(syncs(), 0);
@@ -97,7 +97,7 @@ test("a slow sync is delayed until the fault is cleared, and a failing one fails
   await clock.advanceAsync(100);
   await second;
   assert.equal(syncs(), 2);
-  faults.set({ disk: { ...HEALTHY.disk, syncFailure_permille: 1000 } });
+  faults.set({ disk: { ...HEALTHY.disk, syncFailurePermille: 1000 } });
   await assert.rejects(file.sync(), { code: "EIO" });
   assert.equal(syncs(), 2);
 });
@@ -129,16 +129,16 @@ test("messages are cut, dropped, duplicated and delayed, depending on the peer a
     [{ cut: true, peer: "a" }, (got) => got.length === 0],
     [{ cut: true, peer: "m2" }, (got) => got.length === 100],
     [{ cut: true, direction: "in" }, (got) => got.length === 100],
-    [{ drop_permille: 300 }, (got) => got.length > 50 && got.length < 90 && got.join() === sorted(got).join()],
-    [{ duplicate_permille: 500, delay_ms: 5 }, (got) => got.length > 130 && new Set(got).size === 100],
-    [{ delay_permille: 300, delay_ms: 50 }, (got) => sorted(got).join() === all.join() && got.join() !== all.join()],
+    [{ dropPermille: 300 }, (got) => got.length > 50 && got.length < 90 && got.join() === sorted(got).join()],
+    [{ duplicatePermille: 500, delayMs: 5 }, (got) => got.length > 130 && new Set(got).size === 100],
+    [{ delayPermille: 300, delayMs: 50 }, (got) => sorted(got).join() === all.join() && got.join() !== all.join()],
   ];
   for (const [fault, isExpected] of rows) assert.ok(isExpected(through(fault)), `${JSON.stringify(fault)}: ${through(fault)}`);
   assert.deepEqual(through({ cut: true, direction: "in" }, "in"), []);
 });
 
 test("the same seed gives the same faults", () => {
-  const bad = { drop_permille: 200, duplicate_permille: 200, delay_permille: 200, delay_ms: 30 };
+  const bad = { dropPermille: 200, duplicatePermille: 200, delayPermille: 200, delayMs: 30 };
   assert.deepEqual(through(bad, "out", 3), through(bad, "out", 3));
   assert.notDeepEqual(through(bad, "out", 3), through(bad, "out", 4));
 });
@@ -148,7 +148,7 @@ test("a skewed clock is wrong and drifts, its monotonic time never jumps, and it
   const faults = new Faults();
   const clock = skewedClock(inner, faults);
   assert.deepEqual([clock.now(), clock.monotonic()], [1_000_000, 0]);
-  faults.set({ clock: { offset_ms: -5000, drift_ppm: 1_000_000 } });
+  faults.set({ clock: { offsetMs: -5000, driftPpm: 1_000_000 } });
   assert.deepEqual([clock.now(), clock.monotonic()], [995_000, 0]);
   let rounds = 0;
   const timer = clock.setInterval(() => rounds++, 100);

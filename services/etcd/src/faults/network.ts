@@ -11,7 +11,7 @@ export interface NetworkFaultDeps {
 }
 
 /** Limits the delayed messages. Further ones are lost, as in a router with a full queue. */
-const DELAYED_MAX = 10_000;
+const MAX_DELAYED = 10_000;
 
 /**
  * Applies network faults to Raft's messages in both directions. Connections stay open: a cut link only drops everything, as a
@@ -38,8 +38,8 @@ export class NetworkFaults {
     if (links.length === 0) return deliver(messages);
     const onTime = messages.filter((m) => {
       const delivery = this.decide(links);
-      if (delivery.copy_ms !== undefined) this.delay([m], delivery.copy_ms, deliver);
-      if (delivery.kind === "late") this.delay([m], delivery.delay_ms, deliver);
+      if (delivery.copyMs !== undefined) this.delay([m], delivery.copyMs, deliver);
+      if (delivery.kind === "late") this.delay([m], delivery.delayMs, deliver);
       return delivery.kind === "on-time";
     });
     if (onTime.length > 0) deliver(onTime);
@@ -53,45 +53,45 @@ export class NetworkFaults {
   }
 
   private decide(links: readonly LinkFault[]): Delivery {
-    let delay_ms: number | undefined;
-    let copy_ms: number | undefined;
+    let delayMs: number | undefined;
+    let copyMs: number | undefined;
     for (const f of links) {
       if (f.cut) return this.lost("cut");
-      if (this.triggers(f.drop_permille)) return this.lost("dropped");
-      if (this.triggers(f.duplicate_permille)) copy_ms = this.randomDelay(f.delay_ms, "duplicated");
-      if (this.triggers(f.delay_permille)) delay_ms = (delay_ms ?? 0) + this.randomDelay(f.delay_ms, "delayed");
+      if (this.triggers(f.dropPermille)) return this.lost("dropped");
+      if (this.triggers(f.duplicatePermille)) copyMs = this.randomDelay(f.delayMs, "duplicated");
+      if (this.triggers(f.delayPermille)) delayMs = (delayMs ?? 0) + this.randomDelay(f.delayMs, "delayed");
     }
-    return delay_ms === undefined ? { kind: "on-time", copy_ms } : { kind: "late", delay_ms, copy_ms };
+    return delayMs === undefined ? { kind: "on-time", copyMs } : { kind: "late", delayMs, copyMs };
   }
 
   private lost(kind: "cut" | "dropped"): Delivery {
     this.faults.count(kind);
-    return { kind: "lost", copy_ms: undefined };
+    return { kind: "lost", copyMs: undefined };
   }
 
   private triggers(permille: number): boolean {
     return permille > 0 && this.deps.random.next() * 1000 < permille;
   }
 
-  private randomDelay(delay_ms: number, kind: "duplicated" | "delayed"): number {
+  private randomDelay(delayMs: number, kind: "duplicated" | "delayed"): number {
     this.faults.count(kind);
-    return randomInt(this.deps.random, delay_ms + 1);
+    return randomInt(this.deps.random, delayMs + 1);
   }
 
-  private delay(messages: readonly Message[], delay_ms: number, deliver: (messages: readonly Message[]) => void): void {
-    if (this.delayed >= DELAYED_MAX) return;
+  private delay(messages: readonly Message[], delayMs: number, deliver: (messages: readonly Message[]) => void): void {
+    if (this.delayed >= MAX_DELAYED) return;
     this.delayed++;
     this.deps.clock.setTimeout(() => {
       this.delayed--;
       deliver(messages);
-    }, delay_ms);
+    }, delayMs);
   }
 }
 
 type Delivery =
-  | { kind: "on-time"; copy_ms: number | undefined }
-  | { kind: "late"; delay_ms: number; copy_ms: number | undefined }
-  | { kind: "lost"; copy_ms: undefined };
+  | { kind: "on-time"; copyMs: number | undefined }
+  | { kind: "late"; delayMs: number; copyMs: number | undefined }
+  | { kind: "lost"; copyMs: undefined };
 
 const includes = (fault: Direction, direction: "in" | "out") => fault === "both" || fault === direction;
 

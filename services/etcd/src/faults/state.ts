@@ -4,11 +4,11 @@
  * so that a simulation's seed reproduces its run.
  */
 export interface DiskFaults {
-  readonly sync_delay_ms: number;
-  readonly syncFailure_permille: number;
+  readonly syncDelayMs: number;
+  readonly syncFailurePermille: number;
   readonly full: boolean;
   /** How many bytes may still be written when `full` is set. Each write reduces it. */
-  readonly fullAfter_bytes: number;
+  readonly fullAfterBytes: number;
 }
 
 export type Direction = "both" | "out" | "in";
@@ -18,15 +18,15 @@ export interface LinkFault {
   readonly peer: string;
   readonly direction: Direction;
   readonly cut: boolean;
-  readonly drop_permille: number;
-  readonly duplicate_permille: number;
-  readonly delay_permille: number;
-  readonly delay_ms: number;
+  readonly dropPermille: number;
+  readonly duplicatePermille: number;
+  readonly delayPermille: number;
+  readonly delayMs: number;
 }
 
 export interface ClockFaults {
-  readonly offset_ms: number;
-  readonly drift_ppm: number;
+  readonly offsetMs: number;
+  readonly driftPpm: number;
 }
 
 export interface FaultSet {
@@ -36,19 +36,19 @@ export interface FaultSet {
 }
 
 export const HEALTHY: FaultSet = {
-  disk: { sync_delay_ms: 0, syncFailure_permille: 0, full: false, fullAfter_bytes: 0 },
+  disk: { syncDelayMs: 0, syncFailurePermille: 0, full: false, fullAfterBytes: 0 },
   network: [],
-  clock: { offset_ms: 0, drift_ppm: 0 },
+  clock: { offsetMs: 0, driftPpm: 0 },
 };
 
 export const LINK_OK: LinkFault = {
   peer: "",
   direction: "both",
   cut: false,
-  drop_permille: 0,
-  duplicate_permille: 0,
-  delay_permille: 0,
-  delay_ms: 0,
+  dropPermille: 0,
+  duplicatePermille: 0,
+  delayPermille: 0,
+  delayMs: 0,
 };
 
 export const FAULT_KINDS = ["sync-delayed", "sync-failed", "disk-full", "cut", "dropped", "duplicated", "delayed"] as const;
@@ -80,11 +80,11 @@ export class Faults {
   }
 
   /** Returns how many of these bytes the disk can still take, and subtracts them from its free space. */
-  takeSpace(requested_bytes: number): number {
+  takeSpace(requestedBytes: number): number {
     const { disk } = this.state;
-    if (!disk.full) return requested_bytes;
-    const got_bytes = Math.min(requested_bytes, disk.fullAfter_bytes);
-    this.set({ disk: { ...disk, fullAfter_bytes: disk.fullAfter_bytes - got_bytes } });
-    return got_bytes;
+    if (!disk.full) return requestedBytes;
+    const gotBytes = Math.min(requestedBytes, disk.fullAfterBytes);
+    this.set({ disk: { ...disk, fullAfterBytes: disk.fullAfterBytes - gotBytes } });
+    return gotBytes;
   }
 }

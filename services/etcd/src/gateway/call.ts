@@ -14,7 +14,7 @@ export interface ResponseSink {
   end(): void;
 }
 
-const MESSAGE_BYTES_MAX = 1 << 30;
+const MAX_MESSAGE_BYTES = 1 << 30;
 const ignore = () => {};
 
 /**
@@ -25,7 +25,7 @@ export class GatewayCall implements CallStream {
   readonly headers: Headers;
   readonly session: Session;
   /** Always zero, because the HTTP library buffers the data. */
-  readonly waiting_bytes = 0;
+  readonly waitingBytes = 0;
   closed = false;
   opened = false;
   ended = false;
@@ -36,16 +36,16 @@ export class GatewayCall implements CallStream {
   private readonly method: JsonMethod;
   private readonly sink: ResponseSink;
   private readonly texts: JsonSplitter;
-  private readonly responses = new Deframer(MESSAGE_BYTES_MAX);
+  private readonly responses = new Deframer(MAX_MESSAGE_BYTES);
   private hasRequest = false;
   private hasResponded = false;
 
-  constructor(method: JsonMethod, headers: Headers, session: Session, sink: ResponseSink, chars_max: number) {
+  constructor(method: JsonMethod, headers: Headers, session: Session, sink: ResponseSink, maxChars: number) {
     this.method = method;
     this.headers = { ...headers, ":path": method.path };
     this.session = session;
     this.sink = sink;
-    this.texts = new JsonSplitter(chars_max);
+    this.texts = new JsonSplitter(maxChars);
   }
 
   get full(): boolean {

@@ -10,7 +10,7 @@ import { isGatewayPath, methodAt } from "./routes.ts";
 export interface GatewayOptions {
   readonly router: Router;
   /** The longest request in protobuf form. Its JSON may be longer, because of base64 and the names of fields. */
-  readonly request_bytes_max: number;
+  readonly maxRequestBytes: number;
   /** Handles the requests whose path doesn't belong to the gateway. */
   readonly fallback: RequestListener;
 }
@@ -21,9 +21,9 @@ const JSON_GROWTH = 2;
  * Serves etcd's v3 API as JSON over HTTP (`POST /v3/kv/range`), which Patroni, APISIX and shell scripts use. A stream such as `/v3/watch`
  * sends one line, or one WebSocket message, per response.
  */
-export function gateway({ router, request_bytes_max, fallback }: GatewayOptions): HttpHandlers {
-  const chars_max = request_bytes_max * JSON_GROWTH;
-  const webSockets = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: chars_max });
+export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): HttpHandlers {
+  const maxChars = maxRequestBytes * JSON_GROWTH;
+  const webSockets = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: maxChars });
 
   const request = async (request: IncomingMessage, response: ServerResponse) => {
     const path = pathOf(request);
@@ -33,7 +33,7 @@ export function gateway({ router, request_bytes_max, fallback }: GatewayOptions)
     if (response.destroyed) return;
     if (!method) return send(response, 404, "text/plain; charset=utf-8", "Not Found\n");
     if (request.method !== "POST") return send(response, 405, "text/plain; charset=utf-8", "Method Not Allowed\n");
-    const call = new GatewayCall(method, metadata(request), sessionOf(request), httpSink(response), chars_max);
+    const call = new GatewayCall(method, metadata(request), sessionOf(request), httpSink(response), maxChars);
     response.on("close", () => call.close());
     response.on("drain", () => call.onDrain());
     router.handle(call);
@@ -47,7 +47,7 @@ export function gateway({ router, request_bytes_max, fallback }: GatewayOptions)
     if (socket.destroyed) return;
     if (!method) return void socket.end("HTTP/1.1 404 Not Found\r\nconnection: close\r\ncontent-length: 0\r\n\r\n");
     webSockets.handleUpgrade(request, socket, head, (webSocket) => {
-      const call = new GatewayCall(method, metadata(request), sessionOf(request), webSocketSink(webSocket), chars_max);
+      const call = new GatewayCall(method, metadata(request), sessionOf(request), webSocketSink(webSocket), maxChars);
       replyToPings(webSocket);
       webSocket.on("close", () => call.close());
       webSocket.on("error", () => call.close());

@@ -10,11 +10,11 @@ export class JsonSplitter {
   private depth = 0;
   private inString = false;
   private readonly decoder = new TextDecoder();
-  private readonly chars_max: number;
+  private readonly maxChars: number;
 
-  /** @param chars_max the length of the longest object that is accepted */
-  constructor(chars_max: number) {
-    this.chars_max = chars_max;
+  /** @param maxChars the length of the longest object that is accepted */
+  constructor(maxChars: number) {
+    this.maxChars = maxChars;
   }
 
   /** @throws RpcError if an object is too long, or something other than an object begins */
@@ -38,8 +38,8 @@ export class JsonSplitter {
       this.at = 0;
       onText(json);
     }
-    if (this.text.length > this.chars_max) {
-      throw new RpcError(Code.RESOURCE_EXHAUSTED, `the request is longer than ${this.chars_max} characters`);
+    if (this.text.length > this.maxChars) {
+      throw new RpcError(Code.RESOURCE_EXHAUSTED, `the request is longer than ${this.maxChars} characters`);
     }
   }
 

@@ -36,7 +36,7 @@ const EXIT_FAILURE = 1;
 
 test("after a failed fsync the member exits without acknowledging the write, and can restart", async () => {
   const leader = await waitForLeader(clients);
-  await faults(leader, { syncFailure_permille: 1000 });
+  await faults(leader, { syncFailurePermille: 1000 });
   const own = clients[leader]!.put("unsafe", "x").then(
     () => "acknowledged",
     () => "refused",
@@ -51,7 +51,7 @@ test("after a failed fsync the member exits without acknowledging the write, and
 
 test("on a full disk the member exits with a clear message, and with free space it restarts without data loss", async () => {
   const leader = await waitForLeader(clients);
-  await faults(leader, { full: true, fullAfter_bytes: 700 });
+  await faults(leader, { full: true, fullAfterBytes: 700 });
   const writes = write(20, others(leader));
   assert.equal(await exitOf(leader), EXIT_FAILURE);
   await writes;
@@ -67,11 +67,11 @@ test("a leader whose fsyncs take seconds delays only its own clients, transfers 
     await slow.clear();
     slow.close();
   });
-  await faults(leader, { sync_delay_ms: 4000 });
+  await faults(leader, { syncDelayMs: 4000 });
   const from = performance.now();
   await write(20, others(leader));
-  const took_ms = performance.now() - from;
-  assert.ok(took_ms < 40_000, `through that disk 20 writes would take 80 s, they took ${took_ms.toFixed(0)} ms`);
+  const tookMs = performance.now() - from;
+  assert.ok(tookMs < 40_000, `through that disk 20 writes would take 80 s, they took ${tookMs.toFixed(0)} ms`);
   // The leader only notices its slow disk while it has something to write.
   await until(async () => {
     await write(1, others(leader));

@@ -8,14 +8,14 @@ const RUNS: HistoryOptions[] = [
     seed: 11,
     members: 3,
     clients: 6,
-    length_ms: 7000,
+    lengthMs: 7000,
     faults: ["kill the leader", "partition the leader", "an fsync fails", "pause the leader", "the leader's disk fills up"],
   },
   {
     seed: 12,
     members: 3,
     clients: 6,
-    length_ms: 6500,
+    lengthMs: 6500,
     faults: [
       "all drop, delay, duplicate messages",
       "drop the leader's outgoing messages",
@@ -28,7 +28,7 @@ const RUNS: HistoryOptions[] = [
     seed: 13,
     members: 5,
     clients: 6,
-    length_ms: 6500,
+    lengthMs: 6500,
     faults: ["partition a minority", "clock skew on all", "kill a member", "partition the leader from one follower", "pause a member"],
   },
 ];
@@ -36,7 +36,7 @@ const RUNS: HistoryOptions[] = [
 for (const options of RUNS) {
   test(`history of ${options.members} members, seed ${options.seed}: linearizable, nothing lost, watches complete`, async () => {
     const { violations, undecided, recorder, events } = await runHistory(options);
-    assert.deepEqual(violations, [], recorder.marks.map((m) => `${m.at_ms.toFixed(0)} ${m.what}`).join("\n"));
+    assert.deepEqual(violations, [], recorder.marks.map((m) => `${m.atMs.toFixed(0)} ${m.what}`).join("\n"));
     assert.equal(undecided, undefined);
     const completed = recorder.operations.filter((o) => o.output).length;
     assert.ok(completed > 30 && events > 10, `${completed} responses, ${events} events: too few to say anything`);
@@ -48,7 +48,7 @@ test("the checker detects stale reads that bypass the quorum", async () => {
   // Whether a read is really stale depends on timing. On a busy host, a run has so few operations that it may have no such read.
   let violations: readonly string[] = [];
   for (let seed = 14; seed < 20 && violations.length === 0; seed++) {
-    ({ violations } = await runHistory({ seed, members: 3, clients: 6, length_ms: 5000, faults, staleReads: true }));
+    ({ violations } = await runHistory({ seed, members: 3, clients: 6, lengthMs: 5000, faults, staleReads: true }));
   }
   assert.match(violations.join("\n"), /no order of the \d+ operations explains the responses|after client .* had already got revision/);
 });

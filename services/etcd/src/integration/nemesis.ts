@@ -7,8 +7,8 @@ import type { EtcdCluster, Member } from "../testing/processes.ts";
 import type { Recorder } from "./recorder.ts";
 import { within } from "./workload.ts";
 
-const CALL_MS_MAX = 2000;
-const LEADER_MS_MAX = 1500;
+const MAX_CALL_MS = 2000;
+const MAX_LEADER_MS = 1500;
 
 /** Injects one fault. The returned function reverts it. */
 type Fault = (n: Nemesis) => Promise<() => Promise<void>>;
@@ -33,11 +33,11 @@ const FAULTS: Record<string, Fault> = {
     return n.network([leader], [link({ cut: true, peer: other.name })]);
   },
   "all drop, delay, duplicate messages": async (n) =>
-    n.network(n.members, [link({ drop_permille: 80, duplicate_permille: 100, delay_permille: 250, delay_ms: 80 })]),
-  "slow disk of the leader": async (n) => n.disk([await n.leader()], { sync_delay_ms: 300 + randomInt(n.random, 2000) }),
-  "slow disks of all": async (n) => n.disk(n.members, { sync_delay_ms: 50 + randomInt(n.random, 150) }),
-  "an fsync fails": async (n) => n.fatal(n.any(), { syncFailure_permille: 1000 }),
-  "the leader's disk fills up": async (n) => n.fatal(await n.leader(), { full: true, fullAfter_bytes: randomInt(n.random, 5000) }),
+    n.network(n.members, [link({ dropPermille: 80, duplicatePermille: 100, delayPermille: 250, delayMs: 80 })]),
+  "slow disk of the leader": async (n) => n.disk([await n.leader()], { syncDelayMs: 300 + randomInt(n.random, 2000) }),
+  "slow disks of all": async (n) => n.disk(n.members, { syncDelayMs: 50 + randomInt(n.random, 150) }),
+  "an fsync fails": async (n) => n.fatal(n.any(), { syncFailurePermille: 1000 }),
+  "the leader's disk fills up": async (n) => n.fatal(await n.leader(), { full: true, fullAfterBytes: randomInt(n.random, 5000) }),
   "clock skew on all": async (n) => n.clocks(),
   "a graceful stop of the leader": async (n) => n.kill([await n.leader()], "SIGTERM"),
 };
@@ -73,21 +73,21 @@ export class Nemesis {
   }
 
   /** Injects all these faults in rounds until the deadline. The seed determines their order in each round. */
-  async run(until_ms: number, names: readonly string[] = FAULT_NAMES): Promise<void> {
+  async run(untilMs: number, names: readonly string[] = FAULT_NAMES): Promise<void> {
     for (;;) {
       for (const name of shuffled(names, this.random)) {
-        if (this.recorder.now_ms() > until_ms) return;
+        if (this.recorder.nowMs() > untilMs) return;
         await pause(200 + randomInt(this.random, 500));
         await this.inject(name, 300 + randomInt(this.random, 1700));
       }
     }
   }
 
-  async inject(name: string, length_ms: number): Promise<void> {
+  async inject(name: string, lengthMs: number): Promise<void> {
     try {
       this.recorder.mark(`→ ${name}`);
       const revert = await FAULTS[name]!(this);
-      await pause(length_ms);
+      await pause(lengthMs);
       await revert();
       this.recorder.mark(`← ${name}`);
     } catch (error) {
@@ -104,7 +104,7 @@ export class Nemesis {
       if (hasExited(m)) this.restart(m);
       await this.of(m).faults.clear();
     };
-    await Promise.all(this.members.map((m) => until(() => within(revert(m), CALL_MS_MAX))));
+    await Promise.all(this.members.map((m) => until(() => within(revert(m), MAX_CALL_MS))));
     this.mayExit.clear();
   }
 
@@ -116,7 +116,7 @@ export class Nemesis {
   }
 
   async leader(): Promise<Member> {
-    const end = performance.now() + LEADER_MS_MAX;
+    const end = performance.now() + MAX_LEADER_MS;
     while (performance.now() < end) {
       for (const m of this.members) if (await within(this.of(m).store.leads(), 200).catch(() => false)) return m;
       await pause(50);
@@ -176,14 +176,14 @@ export class Nemesis {
   }
 
   async clocks(): Promise<() => Promise<void>> {
-    const wrong = () => ({ offset_ms: randomInt(this.random, 20_000) - 10_000, drift_ppm: randomInt(this.random, 400_000) - 200_000 });
+    const wrong = () => ({ offsetMs: randomInt(this.random, 20_000) - 10_000, driftPpm: randomInt(this.random, 400_000) - 200_000 });
     await this.each(this.members, (f) => f.set({ clock: wrong() }));
     return () => this.each(this.members, (f) => f.clear());
   }
 
   /** Writes something that isn't part of the recorded history. */
   private async writeUnrecorded(): Promise<void> {
-    await within(this.of(this.any()).store.put("poke", "x".repeat(1000)), CALL_MS_MAX).catch(() => {});
+    await within(this.of(this.any()).store.put("poke", "x".repeat(1000)), MAX_CALL_MS).catch(() => {});
   }
 
   private of(m: Member) {
@@ -191,7 +191,7 @@ export class Nemesis {
   }
 
   private async each(members: readonly Member[], run: (f: FaultsClient) => Promise<void>): Promise<void> {
-    await Promise.all(members.map((m) => until(() => within(run(this.of(m).faults), CALL_MS_MAX))));
+    await Promise.all(members.map((m) => until(() => within(run(this.of(m).faults), MAX_CALL_MS))));
   }
 }
 

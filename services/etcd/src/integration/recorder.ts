@@ -2,7 +2,7 @@ import { Recording } from "@flotilla/checkers";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 
 export interface Mark {
-  readonly at_ms: number;
+  readonly atMs: number;
   /** An injected fault such as "kill m1 (leader)", or an observation. */
   readonly what: string;
 }
@@ -16,6 +16,6 @@ export class Recorder extends Recording {
   }
 
   mark(what: string): void {
-    this.marks.push({ at_ms: this.now_ms(), what });
+    this.marks.push({ atMs: this.nowMs(), what });
   }
 }

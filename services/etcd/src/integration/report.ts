@@ -7,8 +7,8 @@ const BAR = 40;
 
 interface FaultPeriod {
   readonly name: string;
-  readonly from_ms: number;
-  readonly to_ms: number;
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
 /** Returns a report on the runs as Markdown: the verdicts, the cost of each kind of fault, and a timeline of each run. */
@@ -32,7 +32,7 @@ export function reportOf(outcomes: readonly HistoryOutcome[]): string {
       outcomes.map(({ options, recorder, events, violations, undecided: open }) => [
         options.seed,
         options.members,
-        (options.length_ms / 1000).toFixed(0),
+        (options.lengthMs / 1000).toFixed(0),
         recorder.operations.filter((o) => o.output).length,
         recorder.operations.filter((o) => !o.output).length,
         events,
@@ -48,13 +48,13 @@ export function reportOf(outcomes: readonly HistoryOutcome[]): string {
 }
 
 function timeline({ options, recorder, violations }: HistoryOutcome): string[] {
-  const seconds = Math.ceil(recorder.now_ms() / 1000);
+  const seconds = Math.ceil(recorder.nowMs() / 1000);
   const writes = Array.from({ length: seconds }, () => 0);
-  for (const at_ms of writesOf(recorder)) writes[Math.floor(at_ms / 1000)]!++;
-  const last = Math.max(...recorder.marks.map((m) => m.at_ms), options.length_ms);
+  for (const atMs of writesOf(recorder)) writes[Math.floor(atMs / 1000)]!++;
+  const last = Math.max(...recorder.marks.map((m) => m.atMs), options.lengthMs);
   const max = Math.max(...writes, 1);
   const rows = writes.slice(0, Math.ceil(last / 1000) + 1).map((count, second) => {
-    const marks = recorder.marks.filter((m) => Math.floor(m.at_ms / 1000) === second).map((m) => m.what);
+    const marks = recorder.marks.filter((m) => Math.floor(m.atMs / 1000) === second).map((m) => m.what);
     return `${String(second).padStart(4)} s ${String(count).padStart(5)} ${"█".repeat(Math.ceil((count / max) * BAR)).padEnd(BAR)} ${marks.join("; ")}`.trimEnd();
   });
   return [
@@ -70,7 +70,7 @@ function costs(outcomes: readonly HistoryOutcome[]): (string | number)[][] {
     const writes = writesOf(recorder);
     for (const period of faultPeriods(recorder)) {
       const list = gaps.get(period.name) ?? [];
-      list.push(longestGap(writes, period.from_ms, period.to_ms + AFTER_MS));
+      list.push(longestGap(writes, period.fromMs, period.toMs + AFTER_MS));
       gaps.set(period.name, list);
     }
   }
@@ -92,20 +92,20 @@ function faultPeriods({ marks }: Recorder): FaultPeriod[] {
     if (!m.what.startsWith("→ ")) return [];
     const name = m.what.slice(2);
     const end = marks.slice(i).find((x) => x.what === `← ${name}`);
-    return end ? [{ name, from_ms: m.at_ms, to_ms: end.at_ms }] : [];
+    return end ? [{ name, fromMs: m.atMs, toMs: end.atMs }] : [];
   });
 }
 
-function longestGap(times: readonly number[], from_ms: number, to_ms: number): number {
-  let before = from_ms;
+function longestGap(times: readonly number[], fromMs: number, toMs: number): number {
+  let before = fromMs;
   let longest = 0;
   for (const at of times) {
-    if (at < from_ms) continue;
-    longest = Math.max(longest, Math.min(at, to_ms) - before);
-    if (at > to_ms) return longest;
+    if (at < fromMs) continue;
+    longest = Math.max(longest, Math.min(at, toMs) - before);
+    if (at > toMs) return longest;
     before = at;
   }
-  return Math.max(longest, to_ms - before);
+  return Math.max(longest, toMs - before);
 }
 
 const table = (head: readonly string[], rows: readonly (readonly (string | number)[])[]) =>

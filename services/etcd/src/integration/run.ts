@@ -11,7 +11,7 @@ export interface HistoryOptions {
   readonly seed: number;
   readonly members: number;
   readonly clients: number;
-  readonly length_ms: number;
+  readonly lengthMs: number;
   /** The faults to inject. The default is all of them. */
   readonly faults?: readonly string[];
   readonly flags?: readonly string[];
@@ -39,7 +39,7 @@ const RECOVERY_TIMEOUT_MS = 90_000;
  * recorded history.
  */
 export async function runHistory(options: HistoryOptions): Promise<HistoryOutcome> {
-  const { seed, members, clients, length_ms } = options;
+  const { seed, members, clients, lengthMs } = options;
   const cluster = await EtcdCluster.start("source", members, [...FLAGS, ...(options.flags ?? [])]);
   const random = seededRandom(seed);
   const urls = cluster.members.map((m) => m.clientUrl);
@@ -60,10 +60,10 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
     const watching = watchers.map((w) => w.run());
     const load = Array.from({ length: clients }, (_, i) =>
       new Workload({ name: `c${i}`, urls, random: seededRandom(randomInt(random, 2 ** 31)), recorder, staleReads: options.staleReads }).run(
-        length_ms,
+        lengthMs,
       ),
     );
-    await nemesis.run(length_ms, options.faults);
+    await nemesis.run(lengthMs, options.faults);
     await Promise.all(load);
     await nemesis.heal();
     for (const c of memberClients) c.close();

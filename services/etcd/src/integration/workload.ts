@@ -6,8 +6,8 @@ import type { Recorder } from "./recorder.ts";
 export const PREFIX = "h/";
 
 /** A call that takes longer than this is canceled, and counts as indeterminate. */
-const CALL_MS_MAX = 2500;
-const PAUSE_MS_MAX = 12;
+const MAX_CALL_MS = 2500;
+const MAX_PAUSE_MS = 12;
 
 export interface WorkloadOptions {
   readonly name: string;
@@ -30,19 +30,19 @@ export class Workload {
     this.client = this.connect();
   }
 
-  async run(until_ms: number): Promise<void> {
+  async run(untilMs: number): Promise<void> {
     const { recorder, random } = this.options;
-    while (recorder.now_ms() < until_ms) {
+    while (recorder.nowMs() < untilMs) {
       await this.one();
-      await new Promise((resolve) => setTimeout(resolve, random.next() * PAUSE_MS_MAX));
+      await new Promise((resolve) => setTimeout(resolve, random.next() * MAX_PAUSE_MS));
     }
     this.client.close();
   }
 
   private async one(): Promise<void> {
     const { recorder, name } = this.options;
-    const input = this.chooser.choose(recorder.now_ms());
-    const run = () => within(execute(this.client, input, this.options.staleReads), CALL_MS_MAX);
+    const input = this.chooser.choose(recorder.nowMs());
+    const run = () => within(execute(this.client, input, this.options.staleReads), MAX_CALL_MS);
     const output = await recorder.operate(name, input, run).catch(() => undefined);
     if (output) return this.chooser.remember(input, output);
     this.client.close();
@@ -56,10 +56,10 @@ export class Workload {
   }
 }
 
-export async function within<T>(promise: Promise<T>, limit_ms: number): Promise<T> {
+export async function within<T>(promise: Promise<T>, limitMs: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(reject, limit_ms, new Error(`no response within ${limit_ms} ms`));
+    timer = setTimeout(reject, limitMs, new Error(`no response within ${limitMs} ms`));
   });
   try {
     return await Promise.race([promise, late]);

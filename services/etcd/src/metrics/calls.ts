@@ -22,8 +22,8 @@ export function callMetrics(methods: ReadonlyMap<string, CallStats>, handling: R
     sent.push([labels, stats.sent]);
     const latency = handling.get(path);
     if (latency) latencies.push([labels, latency]);
-    receivedBytes += stats.received_bytes;
-    sentBytes += stats.sent_bytes;
+    receivedBytes += stats.receivedBytes;
+    sentBytes += stats.sentBytes;
     // As in etcd, every code is listed from the start, with a count of zero.
     for (const [code, name] of CODE_NAMES.entries()) handled.push([{ grpc_code: name, ...labels }, stats.handled[code]!]);
   }

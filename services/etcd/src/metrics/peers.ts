@@ -5,7 +5,7 @@ import type { Traffic } from "./traffic.ts";
 /** Returns the metrics of the traffic between this member and each other one. */
 export function peerMetrics(traffic: readonly (readonly [NodeId, Traffic])[], received: ReadonlyMap<NodeId, number>): string[] {
   const to = (id: NodeId) => ({ To: id.toString(16) });
-  const sent = traffic.map(([id, t]): Sample => [to(id), t.sent_bytes]);
+  const sent = traffic.map(([id, t]): Sample => [to(id), t.sentBytes]);
   const failures = traffic.map(([id, t]): Sample => [to(id), t.failures]);
   const got = [...received].map(([id, bytes]): Sample => [{ From: id.toString(16) }, bytes]);
   return [

@@ -16,7 +16,7 @@ test("metrics have Prometheus' text format", () => {
 
 test("traffic is listed by member, with hexadecimal ids as in etcd", () => {
   const traffic = new Traffic();
-  traffic.sent_bytes = 7;
+  traffic.sentBytes = 7;
   traffic.roundTrip.observe(0.0002);
   const text = peerMetrics([[255, traffic]], new Map([[16, 3]])).join("\n");
   for (const line of [

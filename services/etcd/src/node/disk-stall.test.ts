@@ -21,9 +21,9 @@ test("a leader steps down when its disk stalls for too long while the others mak
     [9000, "follower", 99, 80, false],
   ];
   const detector = new DiskStallDetector(500);
-  for (const [now_ms, role, committed, persisted, stepsDown] of rows) {
+  for (const [nowMs, role, committed, persisted, stepsDown] of rows) {
     const node = { role, log: { committed, persisted } } as unknown as NodeView;
-    assert.equal(detector.check(now_ms, node), stepsDown, `at ${now_ms}`);
+    assert.equal(detector.check(nowMs, node), stepsDown, `at ${nowMs}`);
   }
 });
 

@@ -9,25 +9,25 @@ import type { NodeId, RawNode } from "@flotilla/raft";
  * member would do better.
  */
 export class DiskStallDetector {
-  private readonly stall_ms: number;
+  private readonly stallMs: number;
   private persisted = 0;
-  private since_ms = 0;
+  private sinceMs = 0;
 
-  /** @param stall_ms how long the disk may make no progress */
-  constructor(stall_ms: number) {
-    this.stall_ms = stall_ms;
+  /** @param stallMs how long the disk may make no progress */
+  constructor(stallMs: number) {
+    this.stallMs = stallMs;
   }
 
-  /** Called regularly. Returns true if the leader should step down now, but at most once every `stall_ms`. */
-  check(now_ms: number, { role, log }: Pick<RawNode, "role" | "log">): boolean {
+  /** Called regularly. Returns true if the leader should step down now, but at most once every `stallMs`. */
+  check(nowMs: number, { role, log }: Pick<RawNode, "role" | "log">): boolean {
     const waits = role === "leader" && log.committed > log.persisted;
     if (!waits || log.persisted !== this.persisted) {
       this.persisted = log.persisted;
-      this.since_ms = now_ms;
+      this.sinceMs = nowMs;
       return false;
     }
-    if (now_ms - this.since_ms < this.stall_ms) return false;
-    this.since_ms = now_ms;
+    if (nowMs - this.sinceMs < this.stallMs) return false;
+    this.sinceMs = nowMs;
     return true;
   }
 }

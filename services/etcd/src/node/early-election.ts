@@ -19,7 +19,7 @@ export const ELECTION_MS = 150;
  * Returns how long to wait before campaigning. The delay grows with the member's rank, so that usually only one member campaigns at a time.
  * @param deadLeader the former leader, which is excluded from the ranking
  */
-export function campaignDelay_ms(self: NodeId, conf: Conf, deadLeader: NodeId, random: Random): number {
+export function campaignDelayMs(self: NodeId, conf: Conf, deadLeader: NodeId, random: Random): number {
   const rank = conf.voters.filter((id) => id !== deadLeader).indexOf(self);
   return Math.max(0, rank) * STEP_MS + randomInt(random, SPREAD_MS);
 }

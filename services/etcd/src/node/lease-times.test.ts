@@ -7,14 +7,14 @@ import type { Replica } from "./replica.ts";
 
 /** A clock whose process can be paused: time advances, but no timer fires. */
 class PausingClock extends FakeClock {
-  private paused_ms = 0;
+  private pausedMs = 0;
 
-  pause(duration_ms: number): void {
-    this.paused_ms += duration_ms;
+  pause(durationMs: number): void {
+    this.pausedMs += durationMs;
   }
 
   override monotonic(): number {
-    return super.monotonic() + this.paused_ms;
+    return super.monotonic() + this.pausedMs;
   }
 }
 
@@ -32,7 +32,7 @@ function leader() {
   } as unknown as Replica;
   const expiry = new LeaseExpiry(replica, 0);
   clock.setInterval(() => expiry.check(clock.monotonic()), 200);
-  return { clock, lessor, proposed, renew: async () => (await renewLease(replica, "1", clock)).ttl_s };
+  return { clock, lessor, proposed, renew: async () => (await renewLease(replica, "1", clock)).ttlSeconds };
 }
 
 test("a lease whose revocation was proposed can't be renewed, unless the proposal fails", async () => {

@@ -91,7 +91,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
   const lease = (handler: typeof leaseTimes) => (request: Buffer, call: UnaryCall) => {
     checkReachable(call);
     handler(replica, decode(LeaseRequest, request).id, deps.clock).then(
-      ({ ttl_s, granted_s }) => call.reply(encode(LeaseResponse, { ttl: ttl_s, grantedTtl: granted_s })),
+      ({ ttlSeconds, grantedSeconds }) => call.reply(encode(LeaseResponse, { ttl: ttlSeconds, grantedTtl: grantedSeconds })),
       (error) => call.fail(error),
     );
   };
@@ -106,7 +106,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
 
 export function decodeLeaseTimes(bytes: Buffer): LeaseTimes {
   const { ttl, grantedTtl } = decode(LeaseResponse, bytes);
-  return { ttl_s: ttl, granted_s: grantedTtl };
+  return { ttlSeconds: ttl, grantedSeconds: grantedTtl };
 }
 
 export function encodeMembers(clusterId: string, members: readonly Member[]): Buffer {

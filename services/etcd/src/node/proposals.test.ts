@@ -14,7 +14,7 @@ function fake(term: number, outcome: "appended" | "forwarded" | "no-leader"): Ra
   return { term, propose, got } as unknown as RawNode & { got: number[] };
 }
 
-const submit = (p: Proposals, out: unknown[], now_ms = 0) => p.submit("put", Buffer.from("x"), undefined, now_ms, (r) => out.push(r));
+const submit = (p: Proposals, out: unknown[], nowMs = 0) => p.submit("put", Buffer.from("x"), undefined, nowMs, (r) => out.push(r));
 
 test("proposals are queued while there is no leader, and are proposed in one batch when there is one", () => {
   const p = new Proposals(1, 0);

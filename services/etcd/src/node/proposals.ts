@@ -5,14 +5,14 @@ import type { ConfEntry, Result } from "./state-machine.ts";
 
 /** The longest time that a client waits for a proposal: five seconds and two election timeouts, as in etcd. */
 export const REQUEST_TIMEOUT_MS = 7000;
-const WAITING_MAX = 20_000;
+const MAX_WAITING = 20_000;
 
 export interface Pending {
   readonly sequence: number;
   readonly kind: "normal" | "conf";
   readonly data: Buffer;
   readonly decoded: unknown;
-  readonly deadline_ms: number;
+  readonly deadlineMs: number;
   /** The term in which the proposal was handed to Raft. */
   sentTerm: number;
   /** The only term in which the proposal may be appended, and only by this member as its leader. Otherwise it fails. */
@@ -57,20 +57,20 @@ export class Proposals {
     kind: CommandKind,
     payload: Buffer,
     decoded: unknown,
-    now_ms: number,
+    nowMs: number,
     done: (result: Result | Error) => void,
     onlyTerm?: number,
   ): void {
-    if (this.size >= WAITING_MAX) return done(rpcError("tooManyRequests"));
+    if (this.size >= MAX_WAITING) return done(rpcError("tooManyRequests"));
     const sequence = ++this.next;
     const data = encodeCommand(kind, this.self, sequence, payload);
-    this.queue.push({ sequence, kind: "normal", data, decoded, deadline_ms: now_ms + REQUEST_TIMEOUT_MS, sentTerm: 0, onlyTerm, done });
+    this.queue.push({ sequence, kind: "normal", data, decoded, deadlineMs: nowMs + REQUEST_TIMEOUT_MS, sentTerm: 0, onlyTerm, done });
   }
 
-  submitConf(entry: Omit<ConfEntry, "origin" | "sequence">, now_ms: number, done: (result: Result | Error) => void): void {
+  submitConf(entry: Omit<ConfEntry, "origin" | "sequence">, nowMs: number, done: (result: Result | Error) => void): void {
     const sequence = ++this.next;
     const data = Buffer.from(JSON.stringify({ ...entry, origin: this.self, sequence } satisfies ConfEntry));
-    this.queue.push({ sequence, kind: "conf", data, decoded: undefined, deadline_ms: now_ms + REQUEST_TIMEOUT_MS, sentTerm: 0, done });
+    this.queue.push({ sequence, kind: "conf", data, decoded: undefined, deadlineMs: nowMs + REQUEST_TIMEOUT_MS, sentTerm: 0, done });
   }
 
   /** Passes all queued proposals to Raft. Those that Raft drops stay queued for the next iteration. */
@@ -116,11 +116,11 @@ export class Proposals {
     }
   }
 
-  expire(now_ms: number, currentTerm: number): void {
-    for (const p of this.takeQueued((p) => p.deadline_ms <= now_ms)) this.fail(p, rpcError("timeoutLeaderFail"));
+  expire(nowMs: number, currentTerm: number): void {
+    for (const p of this.takeQueued((p) => p.deadlineMs <= nowMs)) this.fail(p, rpcError("timeoutLeaderFail"));
     // They aren't sorted by age: a requeued proposal comes after newer ones.
     for (const p of this.waiting.values()) {
-      if (p.deadline_ms > now_ms) continue;
+      if (p.deadlineMs > nowMs) continue;
       this.waiting.delete(p.sequence);
       this.fail(p, rpcError(p.sentTerm < currentTerm ? "timeoutLeaderFail" : "timeout"));
     }

@@ -3,7 +3,7 @@ import { type Message, NONE, type NodeId, type RawNode } from "@flotilla/raft";
 import type { RaftRecord } from "@flotilla/rpc/control/member";
 
 /** An election of three members makes about 60 records on each. */
-const RECORDS_MAX = 256;
+const MAX_RECORDS = 256;
 /** After a change of leader, this many appends and their responses are recorded per voter: enough to commit the leader's first entry. */
 const REPLICATION_PER_VOTER = 12;
 const LOG_TAIL_ENTRIES = 16;
@@ -17,23 +17,23 @@ type Stored = Omit<RaftRecord, "vote" | "leader" | "peer"> & { vote: NodeId; lea
  * after each. member.proto describes the records. The replica passes RawNode's inputs through this class. Invariants:
  * 1. It only observes: RawNode gets exactly the calls that it would get without it.
  * 2. Under a stable leader, it records and allocates nothing per message. A follower only notes when it last heard from the leader.
- * 3. It keeps the last RECORDS_MAX records, and no entry's data.
+ * 3. It keeps the last MAX_RECORDS records, and no entry's data.
  */
 export class RaftTrace {
   private readonly node: RawNode;
   private readonly clock: Clock;
-  private readonly tick_ms: number;
+  private readonly tickMs: number;
   private readonly records: Stored[] = [];
   /** When the leader's last append or heartbeat arrived, in Unix milliseconds. 0 if that is recorded already. */
-  private contact_ms = 0;
+  private contactMs = 0;
   /** How many more appends and responses to record. */
   private replicationLeft = 0;
   private last: Stored | undefined;
 
-  constructor(node: RawNode, clock: Clock, tick_ms: number) {
+  constructor(node: RawNode, clock: Clock, tickMs: number) {
     this.node = node;
     this.clock = clock;
-    this.tick_ms = tick_ms;
+    this.tickMs = tickMs;
     this.record("started");
   }
 
@@ -42,12 +42,12 @@ export class RaftTrace {
     const isFromLeader = m.term === node.term && (m.type === "append" || m.type === "heartbeat");
     const isNews = m.term > node.term || (isFromLeader && m.from !== node.leader);
     if (!isNews && !this.isWanted(m)) {
-      if (isFromLeader) this.contact_ms = this.clock.now();
+      if (isFromLeader) this.contactMs = this.clock.now();
       node.step(m);
       return;
     }
     this.observe();
-    if (isFromLeader && !isNews) this.contact_ms = 0;
+    if (isFromLeader && !isNews) this.contactMs = 0;
     this.recordContact();
     node.step(m);
     this.record("received", describe(m, m.from));
@@ -55,11 +55,11 @@ export class RaftTrace {
 
   tick(): void {
     const { node } = this;
-    const { elapsed_ticks, timeout_ticks } = node.electionTimer;
-    const expires = node.role !== "leader" && elapsed_ticks + 1 >= timeout_ticks;
+    const { elapsedTicks, timeoutTicks } = node.electionTimer;
+    const expires = node.role !== "leader" && elapsedTicks + 1 >= timeoutTicks;
     if (expires) this.recordContact();
     node.tick();
-    if (expires && node.role === "pre-candidate") this.record("timeout", { expiredMs: timeout_ticks * this.tick_ms });
+    if (expires && node.role === "pre-candidate") this.record("timeout", { expiredMs: timeoutTicks * this.tickMs });
     else this.observe();
   }
 
@@ -97,14 +97,14 @@ export class RaftTrace {
 
   /** Must be called before the state changes. Until then, it is the state after the last contact, which has reset the election timer. */
   private recordContact(): void {
-    if (this.contact_ms > 0) this.record("contact", { atMs: this.contact_ms, elapsedMs: 0 });
-    this.contact_ms = 0;
+    if (this.contactMs > 0) this.record("contact", { atMs: this.contactMs, elapsedMs: 0 });
+    this.contactMs = 0;
   }
 
   private record(kind: Kind, details: Partial<Stored> = {}): void {
-    const { node, tick_ms, last } = this;
+    const { node, tickMs, last } = this;
     const { role, term, vote, leader, lastIndex, committed } = node.status();
-    const { elapsed_ticks, timeout_ticks } = node.electionTimer;
+    const { elapsedTicks, timeoutTicks } = node.electionTimer;
     const atMs = Math.round(this.clock.now());
     const logTerms: number[] = [];
     for (let index = Math.max(1, lastIndex - LOG_TAIL_ENTRIES + 1); index <= lastIndex; index++) logTerms.push(node.log.termAt(index) ?? 0);
@@ -119,15 +119,15 @@ export class RaftTrace {
       last: lastIndex,
       committed,
       logTerms,
-      elapsedMs: elapsed_ticks * tick_ms,
-      timeoutMs: timeout_ticks * tick_ms,
+      elapsedMs: elapsedTicks * tickMs,
+      timeoutMs: timeoutTicks * tickMs,
       expiredMs: 0,
       peer: NONE,
       message: undefined,
       ...details,
     };
     this.records.push(this.last);
-    if (this.records.length > RECORDS_MAX) this.records.shift();
+    if (this.records.length > MAX_RECORDS) this.records.shift();
     if (leader !== NONE && leader !== last?.leader) this.replicationLeft = REPLICATION_PER_VOTER * node.conf.voters.length;
     else if (details.message && this.replicationLeft > 0) this.replicationLeft--;
   }

@@ -15,7 +15,7 @@ function setup() {
   const reads = new Reads(0);
   const node = fake();
   const responses: string[] = [];
-  const read = (name: string, now_ms: number) => reads.request(now_ms, (error) => responses.push(`${name}: ${error?.message ?? "served"}`));
+  const read = (name: string, nowMs: number) => reads.request(nowMs, (error) => responses.push(`${name}: ${error?.message ?? "served"}`));
   return { reads, node, responses, read };
 }
 

@@ -6,7 +6,7 @@ type Callback = (error: Error | undefined) => void;
 
 interface Waiting {
   readonly run: Callback;
-  readonly deadline_ms: number;
+  readonly deadlineMs: number;
 }
 
 const RETRY_MS = 250;
@@ -17,7 +17,7 @@ const RETRY_MS = 250;
  */
 export class Reads {
   private queue: Waiting[] = [];
-  private round: { id: number; reads: Waiting[]; sent_ms: number } | undefined;
+  private round: { id: number; reads: Waiting[]; sentMs: number } | undefined;
   private confirmed: { index: number; reads: Waiting[] }[] = [];
   private next: number;
 
@@ -25,15 +25,15 @@ export class Reads {
     this.next = boot * 2 ** 20;
   }
 
-  request(now_ms: number, run: Callback): void {
-    this.queue.push({ run, deadline_ms: now_ms + REQUEST_TIMEOUT_MS });
+  request(nowMs: number, run: Callback): void {
+    this.queue.push({ run, deadlineMs: nowMs + REQUEST_TIMEOUT_MS });
   }
 
-  flush(node: RawNode, now_ms: number): void {
+  flush(node: RawNode, nowMs: number): void {
     if (this.queue.length === 0 || this.round) return;
     const id = ++this.next;
     if (!node.readIndex(id)) return;
-    this.round = { id, reads: this.queue, sent_ms: now_ms };
+    this.round = { id, reads: this.queue, sentMs: nowMs };
     this.queue = [];
   }
 
@@ -55,12 +55,12 @@ export class Reads {
    * Retries a round that got no response, since the leader may be down, and fails the reads whose deadline has passed. Confirmed reads have
    * a deadline too: a member that was partitioned after the confirmation may never receive the entries that they wait for.
    */
-  tick(now_ms: number): void {
-    if (this.round && now_ms - this.round.sent_ms >= RETRY_MS) this.restart();
+  tick(nowMs: number): void {
+    if (this.round && nowMs - this.round.sentMs >= RETRY_MS) this.restart();
     if (this.queue.length === 0 && this.confirmed.length === 0) return;
-    const late = [...this.confirmed.flatMap((c) => c.reads), ...this.queue].filter((r) => r.deadline_ms <= now_ms);
+    const late = [...this.confirmed.flatMap((c) => c.reads), ...this.queue].filter((r) => r.deadlineMs <= nowMs);
     if (late.length === 0) return;
-    const inTime = (reads: Waiting[]) => reads.filter((r) => r.deadline_ms > now_ms);
+    const inTime = (reads: Waiting[]) => reads.filter((r) => r.deadlineMs > nowMs);
     this.confirmed = this.confirmed.map(({ index, reads }) => ({ index, reads: inTime(reads) })).filter((c) => c.reads.length > 0);
     this.queue = inTime(this.queue);
     for (const r of late) r.run(rpcError("timeout"));

@@ -2,7 +2,7 @@ import type { Clock, Timer } from "@flotilla/base";
 import { NONE, type NodeId, type RawNode } from "@flotilla/raft";
 
 /** How long a removed member waits at most for the others to learn of its removal. */
-const WAIT_MS_MAX = 30_000;
+const MAX_WAIT_MS = 30_000;
 
 /**
  * Decides when a removed member may exit.
@@ -33,7 +33,7 @@ export class RemovalTracker {
   removed(): void {
     if (this.state !== "member") return;
     this.state = "removed";
-    this.timer = this.clock.setTimeout(() => this.exit(), WAIT_MS_MAX);
+    this.timer = this.clock.setTimeout(() => this.exit(), MAX_WAIT_MS);
     this.check();
   }
 

@@ -20,13 +20,13 @@ export interface ReplicaDeps {
 }
 
 export interface ReplicaConfig {
-  readonly election_ms: number;
+  readonly electionMs: number;
   /**
    * Shortens the first election after a start. The members of a new cluster, and a sole voter, campaign as soon as a quorum is connected.
-   * Others then skip `advance_ticks` of their election timeout, as etcd's do.
+   * Others then skip `advanceTicks` of their election timeout, as etcd's do.
    */
   readonly tickAdvance: boolean;
-  readonly advance_ticks: number;
+  readonly advanceTicks: number;
   /** Campaigns whenever there is no live leader and a quorum is connected (`early-election.ts`). etcd waits for the election timeout. */
   readonly earlyElection: boolean;
   /** Holds proposals while the leader is unreachable, and resends lost ones to the next leader. In etcd, both time out. */
@@ -39,12 +39,12 @@ export interface ReplicaEvents {
   /** Returns the state machine that was restored from a received snapshot. Called when Raft has accepted that snapshot. */
   takeInstalled(index: number): StateMachine;
   /** Called after committed entries have been applied, with the time that this took. */
-  applied(took_ms: number): void;
+  applied(tookMs: number): void;
   /** Called when the membership has changed, including through a snapshot. */
   membersChanged(): void;
   leaderChanged(leader: NodeId): void;
   /** Called regularly while this member runs, at most ten times a second if it is idle. */
-  ticked(now_ms: number): void;
+  ticked(nowMs: number): void;
   /** Called when this member was removed from the cluster and the others don't need it any more. */
   removed(): void;
 }

@@ -4,7 +4,7 @@ import type { RoleReply } from "@flotilla/rpc/control/member";
 import { type CommandKind, decodeCommand } from "../codec/command.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import { Outbox } from "../peer/outbox.ts";
-import { campaignDelay_ms, ELECTION_MS, quorumConnected } from "./early-election.ts";
+import { campaignDelayMs, ELECTION_MS, quorumConnected } from "./early-election.ts";
 import { Proposals } from "./proposals.ts";
 import { RaftTrace } from "./raft-trace.ts";
 import { Reads } from "./reads.ts";
@@ -17,7 +17,7 @@ const ROUND_MS = 100;
 const SWEEP_VERSIONS = 4000;
 /** The term of a member that has never taken part in an election. */
 const BOOTSTRAP_TERM = 1;
-const READYS_PER_TURN_MAX = 16;
+const MAX_READYS_PER_TURN = 16;
 
 /**
  * The Raft loop of one member (etcd's raftNode and apply loop), which connects Raft, the WAL, the peers and the state machine.
@@ -40,14 +40,14 @@ export class Replica {
   private readonly self: NodeId;
   private scheduled = false;
   private stopped = false;
-  private round_ms = 0;
+  private roundMs = 0;
   private candidateRounds = 0;
   /** The leader whose process is known to have exited. */
   private deadLeader: NodeId = NONE;
   private leader: NodeId = NONE;
   private leads = false;
   /** When this member last voted for another one (monotonic time). */
-  private voted_ms = Number.NEGATIVE_INFINITY;
+  private votedMs = Number.NEGATIVE_INFINITY;
   private readonly config: ReplicaConfig;
   /** How the first election after this member's start is shortened. "none" once that is done, or a leader is known. */
   private headStart: "campaign" | "advance" | "none";
@@ -63,7 +63,7 @@ export class Replica {
     this.deps = deps;
     this.node = deps.node;
     this.stateMachine = deps.stateMachine;
-    this.trace = new RaftTrace(deps.node, deps.clock, deps.ticker.tick_ms);
+    this.trace = new RaftTrace(deps.node, deps.clock, deps.ticker.tickMs);
     this.self = deps.node.status().id;
     this.proposals = new Proposals(this.self, boot);
     this.reads = new Reads(boot);
@@ -88,7 +88,7 @@ export class Replica {
   }
 
   start(): void {
-    this.deps.ticker.start(this.node, (ticks, passed_ms) => this.tick(ticks, passed_ms));
+    this.deps.ticker.start(this.node, (ticks, passedMs) => this.tick(ticks, passedMs));
     this.maybeCampaignEarly();
     this.schedule();
   }
@@ -184,7 +184,7 @@ export class Replica {
       // etcd forwards proposals until its election timeout expires, although they are lost.
       this.proposals.flush(node);
     }
-    for (let n = 0; n < READYS_PER_TURN_MAX && node.hasReady(); n++) this.handle(node.ready());
+    for (let n = 0; n < MAX_READYS_PER_TURN && node.hasReady(); n++) this.handle(node.ready());
     this.detectLeaderChange();
     stateMachine.watch.publish();
     const lagging = stateMachine.watch.lagging > 0 && stateMachine.watch.catchUp();
@@ -206,7 +206,7 @@ export class Replica {
     if (ready.snapshot) {
       stateMachine.restore(this.events.takeInstalled(ready.snapshot.index));
       this.proposals.snapshotInstalled(stateMachine.appliedTerm);
-      if (this.leads) stateMachine.lessor.promote(deps.clock.monotonic(), this.config.election_ms);
+      if (this.leads) stateMachine.lessor.promote(deps.clock.monotonic(), this.config.electionMs);
       deps.peers.sync(stateMachine.members.values());
       this.events.membersChanged();
     }
@@ -214,9 +214,9 @@ export class Replica {
     this.persist(ready);
     // Messages are sent before entries are applied, so that the followers write to their disks in parallel.
     this.outbox.flush();
-    const from_ms = deps.clock.monotonic();
+    const fromMs = deps.clock.monotonic();
     for (const entry of ready.committed) this.apply(entry);
-    if (ready.committed.length > 0) this.events.applied(deps.clock.monotonic() - from_ms);
+    if (ready.committed.length > 0) this.events.applied(deps.clock.monotonic() - fromMs);
     for (const { id, index } of ready.reads) this.reads.indexed(id, index);
     if (ready.reads.length > 0 || ready.committed.length > 0 || ready.snapshot) this.reads.release(stateMachine.applied);
     if (ready.reads.length > 0 && this.isLeaderReachable()) this.reads.flush(node, deps.clock.monotonic());
@@ -246,7 +246,7 @@ export class Replica {
     const wire = messages.filter((m) => {
       this.trace.sent(m);
       if (m.type === "snapshot") this.events.sendSnapshot(m);
-      if (m.type === "vote-reply" && m.granted) this.voted_ms = this.deps.clock.monotonic();
+      if (m.type === "vote-reply" && m.granted) this.votedMs = this.deps.clock.monotonic();
       return m.type !== "snapshot";
     });
     this.outbox.add(wire);
@@ -300,17 +300,17 @@ export class Replica {
     if (this.stateMachine.removed.has(this.self)) this.removal.removed();
   }
 
-  private tick(ticks: number, passed_ms: number): void {
+  private tick(ticks: number, passedMs: number): void {
     for (let n = 0; n < ticks; n++) this.trace.tick();
-    const now_ms = this.deps.clock.monotonic();
-    this.events.ticked(now_ms);
-    this.round_ms += passed_ms;
-    if (this.round_ms >= ROUND_MS) {
-      this.round_ms = 0;
+    const nowMs = this.deps.clock.monotonic();
+    this.events.ticked(nowMs);
+    this.roundMs += passedMs;
+    if (this.roundMs >= ROUND_MS) {
+      this.roundMs = 0;
       this.maybeCampaignEarly();
-      this.proposals.expire(now_ms, this.node.term);
+      this.proposals.expire(nowMs, this.node.term);
     }
-    this.reads.tick(now_ms);
+    this.reads.tick(nowMs);
     if (this.stateMachine.store.sweep(SWEEP_VERSIONS) || this.proposals.queued || this.node.hasReady()) this.schedule();
   }
 
@@ -321,7 +321,7 @@ export class Replica {
     const leads = node.role === "leader";
     if (leads !== this.leads) {
       this.leads = leads;
-      if (leads) this.stateMachine.lessor.promote(deps.clock.monotonic(), this.config.election_ms);
+      if (leads) this.stateMachine.lessor.promote(deps.clock.monotonic(), this.config.electionMs);
       else this.stateMachine.lessor.demote();
     }
     if (node.leader === this.leader) return;
@@ -342,9 +342,9 @@ export class Replica {
     const { node, deps } = this;
     this.deadLeader = id;
     if (!node.suspectLeader(id)) return;
-    const delay_ms = campaignDelay_ms(this.self, node.conf, id, deps.random);
-    deps.log.info("leader's process has exited", { leader: this.stateMachine.members.get(id)?.name ?? id, campaignIn_ms: delay_ms });
-    this.campaignIn(delay_ms);
+    const delayMs = campaignDelayMs(this.self, node.conf, id, deps.random);
+    deps.log.info("leader's process has exited", { leader: this.stateMachine.members.get(id)?.name ?? id, campaignInMs: delayMs });
+    this.campaignIn(delayMs);
   }
 
   /** Starts an early election if there is no leader but a quorum is connected, after startup or a failed election. */
@@ -356,24 +356,24 @@ export class Replica {
     this.candidateRounds = node.role === "candidate" ? this.candidateRounds + 1 : 0;
     if (this.candidateRounds === 1 || this.candidateRounds === 2) return;
     if (!quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))) return;
-    if (!this.campaignTimer) this.campaignIn(campaignDelay_ms(this.self, node.conf, node.leader, deps.random));
+    if (!this.campaignTimer) this.campaignIn(campaignDelayMs(this.self, node.conf, node.leader, deps.random));
   }
 
   private maybeAdvanceTicks(): void {
     const { node, deps } = this;
     if (this.headStart !== "advance" || !quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))) return;
     this.headStart = "none";
-    for (let n = 0; n < this.config.advance_ticks; n++) this.trace.tick();
+    for (let n = 0; n < this.config.advanceTicks; n++) this.trace.tick();
   }
 
-  private campaignIn(delay_ms: number): void {
+  private campaignIn(delayMs: number): void {
     this.campaignTimer?.cancel();
     this.campaignTimer = this.deps.clock.setTimeout(() => {
       this.campaignTimer = undefined;
       // If this member has just voted for another one, it waits, because a new election would depose the winner immediately.
-      if (!this.node.leaderless || this.deps.clock.monotonic() - this.voted_ms < ELECTION_MS) return;
+      if (!this.node.leaderless || this.deps.clock.monotonic() - this.votedMs < ELECTION_MS) return;
       this.trace.campaign();
       this.schedule();
-    }, delay_ms);
+    }, delayMs);
   }
 }

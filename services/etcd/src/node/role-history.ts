@@ -3,10 +3,10 @@ import type { Clock } from "@flotilla/base";
 export interface RoleChange {
   role: string;
   term: number;
-  at_ms: number;
+  atMs: number;
 }
 
-const CHANGES_MAX = 32;
+const MAX_CHANGES = 32;
 
 /** Records this member's Raft role changes, so that observers get exact times even if they poll rarely. */
 export class RoleHistory {
@@ -14,7 +14,7 @@ export class RoleHistory {
 
   record(role: string, term: number, clock: Clock): void {
     if (this.changes.at(-1)?.role === role) return;
-    this.changes.push({ role, term, at_ms: clock.now() });
-    if (this.changes.length > CHANGES_MAX) this.changes.shift();
+    this.changes.push({ role, term, atMs: clock.now() });
+    if (this.changes.length > MAX_CHANGES) this.changes.shift();
   }
 }

@@ -51,10 +51,10 @@ export class SnapshotFiles {
    * Returns the newest readable snapshot, or undefined if there are no snapshots.
    * @throws CorruptSnapshotError if there are snapshots, but all of them are corrupt
    */
-  newest(ttl_s_min: number, values?: SlabFile): SnapshotImporter | undefined {
+  newest(minTtlSeconds: number, values?: SlabFile): SnapshotImporter | undefined {
     let corruption: CorruptSnapshotError | undefined;
     for (const name of this.names().reverse()) {
-      const loaded = this.load(name, ttl_s_min, values);
+      const loaded = this.load(name, minTtlSeconds, values);
       if (!(loaded instanceof CorruptSnapshotError)) return loaded;
       this.log.error("snapshot is unreadable, trying the one before", { error: loaded });
       corruption ??= loaded;
@@ -75,11 +75,11 @@ export class SnapshotFiles {
     return this.disk.list(this.dir).filter((name) => SNAPSHOT_NAME.test(name));
   }
 
-  private load(name: string, ttl_s_min: number, values?: SlabFile): SnapshotImporter | CorruptSnapshotError {
+  private load(name: string, minTtlSeconds: number, values?: SlabFile): SnapshotImporter | CorruptSnapshotError {
     const path = pathOf(this.dir, name);
     try {
       const data = this.disk.read(path);
-      const importer = new SnapshotImporter(ttl_s_min, values);
+      const importer = new SnapshotImporter(minTtlSeconds, values);
       for (let at = importer.read(data, 0); at !== 0; ) at = importer.read(data, at);
       if (!importer.complete) throw new Error("snapshot has no end");
       return importer;

@@ -47,7 +47,7 @@ export function exportSnapshot(stateMachine: StateMachine, meta: SnapshotMeta, c
     auth: stateMachine.auth.export(),
     downgrade: stateMachine.downgrade,
   };
-  const leases = [...stateMachine.lessor.all()].map((l) => [l.id, l.ttl_s]);
+  const leases = [...stateMachine.lessor.all()].map((l) => [l.id, l.ttlSeconds]);
   const release = store.hold();
   const chunks = (function* (): Generator<Buffer> {
     try {
@@ -80,8 +80,8 @@ export class SnapshotImporter {
   private versions = 0;
   private finished = false;
 
-  constructor(ttl_s_min: number, values?: SlabFile) {
-    this.stateMachine = new StateMachine(ttl_s_min, values);
+  constructor(minTtlSeconds: number, values?: SlabFile) {
+    this.stateMachine = new StateMachine(minTtlSeconds, values);
   }
 
   get complete(): boolean {
@@ -118,7 +118,7 @@ export class SnapshotImporter {
       stateMachine.appliedTerm = header.meta.term;
     } else if (!this.header) throw new Error("snapshot has no header");
     else if (type === SNAPSHOT.leases) {
-      for (const [id, ttl_s] of JSON.parse(payload.toString()) as [string, number][]) stateMachine.lessor.import(id, ttl_s);
+      for (const [id, ttlSeconds] of JSON.parse(payload.toString()) as [string, number][]) stateMachine.lessor.import(id, ttlSeconds);
     } else if (type === SNAPSHOT.versions) this.versions += decodeVersions(payload, stateMachine.store);
     else if (type === SNAPSHOT.end) this.finish((JSON.parse(payload.toString()) as { versions: number }).versions);
   }

@@ -15,8 +15,8 @@ import type { StateMachine } from "./state-machine.ts";
 /**
  * Bounds the in-memory log. Beyond this, its older half is compacted. The rest lets slightly lagging followers catch up without a snapshot.
  */
-const LOG_ENTRIES_MAX = 20_000;
-const LOG_BYTES_MAX = 24 << 20;
+const MAX_LOG_ENTRIES = 20_000;
+const MAX_LOG_BYTES = 24 << 20;
 
 export interface SnapshotsOptions {
   readonly replica: Replica;
@@ -25,13 +25,13 @@ export interface SnapshotsOptions {
   readonly log: Logger;
   readonly clusterId: string;
   readonly snapshotCount: number;
-  readonly ttl_s_min: number;
+  readonly minTtlSeconds: number;
   readonly purgeWal: (index: number) => void;
   readonly defer: (fn: () => void) => void;
   /** The index of the snapshot from which this member has started. */
   readonly from: number;
   /** The most entries to keep in memory (default 20,000). */
-  readonly logEntries_max?: number | undefined;
+  readonly maxLogEntries?: number | undefined;
 }
 
 /**
@@ -69,7 +69,7 @@ export class Snapshots {
     const { node, stateMachine } = this.options.replica;
     const { offset, bytes } = node.log;
     const count = stateMachine.applied - offset;
-    if (count > (this.options.logEntries_max ?? LOG_ENTRIES_MAX) || (bytes > LOG_BYTES_MAX && count > 1))
+    if (count > (this.options.maxLogEntries ?? MAX_LOG_ENTRIES) || (bytes > MAX_LOG_BYTES && count > 1))
       node.compact(offset + (count >> 1));
   }
 
@@ -174,7 +174,7 @@ export class Snapshots {
     let message: InstallSnapshot | undefined;
     let file: SnapshotWriter | undefined;
     let closed = false;
-    const importer = new SnapshotImporter(this.options.ttl_s_min, this.options.replica.stateMachine.values);
+    const importer = new SnapshotImporter(this.options.minTtlSeconds, this.options.replica.stateMachine.values);
     let work: Promise<void> = Promise.resolve();
     const enqueue = (step: () => Promise<void>) => {
       work = work.then(() => (closed ? undefined : step()));

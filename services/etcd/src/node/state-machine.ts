@@ -45,7 +45,7 @@ export type Result =
   | { kind: "put"; prev: Version | undefined }
   | { kind: "delete"; deleted: number; prev: Version[] }
   | { kind: "txn"; txn: TxnResult }
-  | { kind: "lease-grant"; id: string; ttl_s: number }
+  | { kind: "lease-grant"; id: string; ttlSeconds: number }
   | { kind: "token"; token: string }
   | { kind: "done" };
 
@@ -97,13 +97,13 @@ export class StateMachine {
   readonly values: SlabFile | undefined;
 
   /**
-   * @param ttl_s_min the minimum lease TTL in seconds
+   * @param minTtlSeconds the minimum lease TTL in seconds
    * @param values the file for values that don't fit into memory
    */
-  constructor(ttl_s_min: number, values?: SlabFile) {
+  constructor(minTtlSeconds: number, values?: SlabFile) {
     this.values = values;
     this.store = new Store({ file: values });
-    this.lessor = new Lessor(ttl_s_min);
+    this.lessor = new Lessor(minTtlSeconds);
     this.watch = new WatchHub(this.store);
   }
 
@@ -120,13 +120,13 @@ export class StateMachine {
    * Applies a command and returns its result. The member that proposed the command passes its request as `decoded`, which saves decoding.
    * @throws StoreError or RpcError if the command is rejected. Every member rejects it, and the client gets the error
    */
-  apply(command: Command, decoded: unknown, now_ms: number): Result {
-    if (command.kind !== "signed") return this.run(command.kind, command.payload, decoded, now_ms, ANONYMOUS);
+  apply(command: Command, decoded: unknown, nowMs: number): Result {
+    if (command.kind !== "signed") return this.run(command.kind, command.payload, decoded, nowMs, ANONYMOUS);
     const { kind, payload, authInfo } = readSigned(command.payload);
-    return this.run(kind, payload, decoded, now_ms, authInfo);
+    return this.run(kind, payload, decoded, nowMs, authInfo);
   }
 
-  private run(kind: CommandKind, payload: Buffer, decoded: unknown, now_ms: number, authInfo: AuthInfo): Result {
+  private run(kind: CommandKind, payload: Buffer, decoded: unknown, nowMs: number, authInfo: AuthInfo): Result {
     if (this.alarms.size > 0 && REJECTED_WHEN_CORRUPT.has(kind) && this.hasAlarm(CORRUPT)) throw rpcError("corrupt");
     const authorizer = this.auth.enabled ? new Authorizer(this.auth, this.lessor, authInfo) : undefined;
     switch (kind) {
@@ -156,9 +156,9 @@ export class StateMachine {
       case "lease-grant": {
         this.checkNoSpace();
         const { ID, TTL } = decode(rpc.LeaseGrantRequest, payload);
-        const lease = this.lessor.grant(ID, TTL, now_ms);
+        const lease = this.lessor.grant(ID, TTL, nowMs);
         this.counts.granted++;
-        return { kind, id: lease.id, ttl_s: lease.ttl_s };
+        return { kind, id: lease.id, ttlSeconds: lease.ttlSeconds };
       }
       case "lease-revoke":
       case "lease-expire": {

@@ -6,23 +6,23 @@ import { Ticker } from "./ticker.ts";
 const TICK_MS = 50;
 
 /** Returns a ticker whose timers are late by this much, and the clock that drives it. */
-function ticking(late_ms: () => number) {
+function ticking(lateMs: () => number) {
   const clock = new FakeClock();
   const setTimeout = clock.setTimeout.bind(clock);
-  clock.setTimeout = (fn, delay_ms) => setTimeout(fn, delay_ms + late_ms());
+  clock.setTimeout = (fn, delayMs) => setTimeout(fn, delayMs + lateMs());
   const ticker = new Ticker(clock, TICK_MS, 1);
   ticker.start({ leaderless: false }, () => {});
   return { clock, ticker };
 }
 
 test("a ticker notices a pause also after its timer has run, but only once", () => {
-  let late_ms = 0;
-  const { clock, ticker } = ticking(() => late_ms);
+  let lateMs = 0;
+  const { clock, ticker } = ticking(() => lateMs);
   clock.advance(10 * TICK_MS);
   assert.equal(ticker.wasLate(), false);
-  late_ms = 3000;
+  lateMs = 3000;
   clock.advance(TICK_MS);
-  late_ms = 0;
+  lateMs = 0;
   clock.advance(3000 + TICK_MS);
   assert.equal(ticker.wasLate(), true);
   clock.advance(10 * TICK_MS);

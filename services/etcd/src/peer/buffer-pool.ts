@@ -1,5 +1,5 @@
 const BUFFER_BYTES = 128 << 10;
-const KEPT_MAX = 4;
+const MAX_KEPT = 4;
 
 /** A buffer pool for outgoing batches. A leader sends each entry to every member, so allocating per batch would be most of its garbage. */
 export class BufferPool {
@@ -13,6 +13,6 @@ export class BufferPool {
 
   /** Returns a buffer to the pool. */
   release(memory: Buffer): void {
-    if (memory.length === BUFFER_BYTES && this.free.length < KEPT_MAX) this.free.push(memory);
+    if (memory.length === BUFFER_BYTES && this.free.length < MAX_KEPT) this.free.push(memory);
   }
 }

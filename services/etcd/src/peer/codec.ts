@@ -108,7 +108,7 @@ function writeSnapshot(w: Writer, { index, term, conf }: SnapshotMeta): void {
 }
 
 /** The entries of a smaller batch are copied, because retaining many small buffers costs more than it saves. */
-const ZERO_COPY_BYTES_MIN = 4096;
+const MIN_ZERO_COPY_BYTES = 4096;
 
 /**
  * Decodes a batch. The entries of a large batch are views into `bytes`, which must therefore not change any more. They stay in the log
@@ -116,7 +116,7 @@ const ZERO_COPY_BYTES_MIN = 4096;
  * 24 MB could hold more than 100 MB.
  */
 export function readBatch(bytes: Buffer): Message[] {
-  const keep = bytes.length >= ZERO_COPY_BYTES_MIN && bytes.length * 2 > bytes.buffer.byteLength;
+  const keep = bytes.length >= MIN_ZERO_COPY_BYTES && bytes.length * 2 > bytes.buffer.byteLength;
   const r = new Reader(bytes);
   const out: Message[] = [];
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {

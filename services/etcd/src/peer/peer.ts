@@ -10,9 +10,9 @@ import { BufferPool } from "./buffer-pool.ts";
 import { sizeOf, writeBatch } from "./codec.ts";
 
 /** If more than this is queued for one member, new messages are dropped until it has caught up. Raft retransmits what matters. */
-const QUEUED_BYTES_MAX = 64 << 20;
+const MAX_QUEUED_BYTES = 64 << 20;
 const RETRY_MS_FIRST = 15;
-const RETRY_MS_MAX = 250;
+const MAX_RETRY_MS = 250;
 /** A connection that lasted less than this counts as failed, and the next attempt backs off. */
 const STEADY_MS = 200;
 /**
@@ -44,8 +44,8 @@ export interface PeerEvents {
 }
 
 type State =
-  | { kind: "connecting"; connection: Connection; since_ms: number }
-  | { kind: "up"; connection: Connection; stream: OpenStream; since_ms: number; lastActive_ms: number }
+  | { kind: "connecting"; connection: Connection; sinceMs: number }
+  | { kind: "up"; connection: Connection; stream: OpenStream; sinceMs: number; lastActiveMs: number }
   | { kind: "waiting"; timer: Timer }
   | { kind: "closed" };
 
@@ -55,7 +55,7 @@ type State =
  */
 export class Peer {
   private state: State;
-  private retry_ms = RETRY_MS_FIRST;
+  private retryMs = RETRY_MS_FIRST;
   private readonly urls: readonly string[];
   private next = 0;
   private readonly options: PeerOptions;
@@ -82,7 +82,7 @@ export class Peer {
 
   /** Returns false if the messages were dropped. */
   send(messages: readonly Message[]): boolean {
-    if (this.state.kind !== "up" || this.state.stream.waiting_bytes > QUEUED_BYTES_MAX) {
+    if (this.state.kind !== "up" || this.state.stream.waitingBytes > MAX_QUEUED_BYTES) {
       this.traffic.failures++;
       return false;
     }
@@ -90,7 +90,7 @@ export class Peer {
     const w = new Writer(0, FRAME_HEADER_BYTES, memory);
     writeBatch(w, messages);
     const framed = sealFrame(w.finish());
-    this.traffic.sent_bytes += framed.length;
+    this.traffic.sentBytes += framed.length;
     this.state.stream.write(framed, false, () => this.memory.release(memory));
     return true;
   }
@@ -106,31 +106,31 @@ export class Peer {
   /** Called when the peer has just connected to this member. It is reachable, so this reconnects without backoff. */
   reconnectNow(): void {
     const { state } = this;
-    const now_ms = this.options.clock.monotonic();
+    const nowMs = this.options.clock.monotonic();
     if (state.kind === "waiting") {
       state.timer.cancel();
       this.connect();
-    } else if (state.kind === "connecting" && now_ms - state.since_ms > PENDING_MS) {
-      this.retry_ms = 1;
+    } else if (state.kind === "connecting" && nowMs - state.sinceMs > PENDING_MS) {
+      this.retryMs = 1;
       state.connection.close();
-    } else if (state.kind === "up" && now_ms - state.lastActive_ms > STALE_MS) state.connection.close();
+    } else if (state.kind === "up" && nowMs - state.lastActiveMs > STALE_MS) state.connection.close();
   }
 
-  private scheduleKeepalive(delay_ms: number): void {
+  private scheduleKeepalive(delayMs: number): void {
     this.check?.cancel();
-    this.check = this.options.clock.setTimeout(() => this.keepalive(), delay_ms);
+    this.check = this.options.clock.setTimeout(() => this.keepalive(), delayMs);
   }
 
   private keepalive(): void {
     const { state } = this;
-    const now_ms = this.options.clock.monotonic();
+    const nowMs = this.options.clock.monotonic();
     if (state.kind === "connecting") return state.connection.close();
     if (state.kind !== "up") return;
     this.scheduleKeepalive(PING_INTERVAL_MS);
-    if (now_ms - state.lastActive_ms > KEEPALIVE_TIMEOUT_MS) return state.connection.close();
+    if (nowMs - state.lastActiveMs > KEEPALIVE_TIMEOUT_MS) return state.connection.close();
     state.connection.ping(() => {
-      state.lastActive_ms = this.options.clock.monotonic();
-      this.traffic.roundTrip.observe((state.lastActive_ms - now_ms) / 1000);
+      state.lastActiveMs = this.options.clock.monotonic();
+      this.traffic.roundTrip.observe((state.lastActiveMs - nowMs) / 1000);
     });
   }
 
@@ -140,7 +140,7 @@ export class Peer {
       onReady: () => this.opened(connection),
       onShutdown: (error) => this.onClosed(connection, error),
     });
-    this.state = { kind: "connecting", connection, since_ms: this.options.clock.monotonic() };
+    this.state = { kind: "connecting", connection, sinceMs: this.options.clock.monotonic() };
     this.scheduleKeepalive(CONNECT_TIMEOUT_MS);
   }
 
@@ -160,8 +160,8 @@ export class Peer {
         },
       },
     );
-    const now_ms = this.options.clock.monotonic();
-    this.state = { kind: "up", connection, stream, since_ms: now_ms, lastActive_ms: now_ms };
+    const nowMs = this.options.clock.monotonic();
+    this.state = { kind: "up", connection, stream, sinceMs: nowMs, lastActiveMs: nowMs };
     this.scheduleKeepalive(PING_INTERVAL_MS);
     this.options.events.up();
   }
@@ -173,13 +173,13 @@ export class Peer {
     const refused = state.kind === "connecting" && (error.cause as NodeJS.ErrnoException | undefined)?.code === "ECONNREFUSED";
     this.options.events.down(refused);
     // If the connection was up, reconnect immediately: the result shows whether the process has exited.
-    if (state.kind === "up" && this.options.clock.monotonic() - state.since_ms > STEADY_MS) {
-      this.retry_ms = RETRY_MS_FIRST;
+    if (state.kind === "up" && this.options.clock.monotonic() - state.sinceMs > STEADY_MS) {
+      this.retryMs = RETRY_MS_FIRST;
       return this.connect();
     }
-    const timer = this.options.clock.setTimeout(() => this.connect(), this.retry_ms);
+    const timer = this.options.clock.setTimeout(() => this.connect(), this.retryMs);
     this.state = { kind: "waiting", timer };
-    this.retry_ms = Math.min(this.retry_ms * 2, RETRY_MS_MAX);
+    this.retryMs = Math.min(this.retryMs * 2, MAX_RETRY_MS);
   }
 }
 

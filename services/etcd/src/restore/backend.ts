@@ -57,7 +57,10 @@ export function bucketsOf(stateMachine: StateMachine, versions: readonly Version
     [BUCKETS.roles, roles.map((role) => [Buffer.from(role.name), roleOf(role)])],
     [BUCKETS.users, users.map((user) => [Buffer.from(user.name), userOf(user)])],
     [BUCKETS.cluster, [[Buffer.from("clusterVersion"), Buffer.from(CLUSTER_VERSION)]]],
-    [BUCKETS.lease, [...lessor.all()].map(({ id, ttl_s }) => [leaseKey(id), new Writer().id(0x08, id).int(0x10, ttl_s).finish()])],
+    [
+      BUCKETS.lease,
+      [...lessor.all()].map(({ id, ttlSeconds }) => [leaseKey(id), new Writer().id(0x08, id).int(0x10, ttlSeconds).finish()]),
+    ],
     [BUCKETS.members, [...members.values()].map((m) => [Buffer.from(m.id.toString(16)), Buffer.from(memberJson(m))])],
     [BUCKETS.removed, [...stateMachine.removed].map((id) => [Buffer.from(id.toString(16)), Buffer.from("removed")])],
     [

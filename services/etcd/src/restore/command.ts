@@ -54,7 +54,7 @@ export interface RestoreDeps {
 
 const USAGE = "etcd snapshot restore FILE";
 /** Restored leases keep their TTL. The member that later loads them applies its own minimum. */
-const TTL_S_MIN = 1;
+const MIN_TTL_SECONDS = 1;
 
 /**
  * Runs `etcd snapshot restore FILE`, which creates the data directory of one member of a new cluster. It has to be run for each
@@ -116,8 +116,8 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
   const data = readSnapshot(path);
   const stateMachine =
     f["experimental-format"] === "jsonl"
-      ? importKeyLines(data, TTL_S_MIN)
-      : importDatabase(databaseIn(data, f["skip-hash-check"]), TTL_S_MIN);
+      ? importKeyLines(data, MIN_TTL_SECONDS)
+      : importDatabase(databaseIn(data, f["skip-hash-check"]), MIN_TTL_SECONDS);
   const { store } = stateMachine;
   store.finishImport(store.revision + f["bump-revision"], store.compacted);
   if (f["mark-compacted"] && store.revision > store.compacted) store.compact(store.revision);

@@ -14,14 +14,14 @@ import { BoltReader } from "./bolt/reader.ts";
  * to the old cluster and are omitted.
  * @throws Error that describes the corruption
  */
-export function importDatabase(data: Buffer, ttl_s_min: number): StateMachine {
+export function importDatabase(data: Buffer, minTtlSeconds: number): StateMachine {
   const db = new BoltReader(data);
   if (!db.buckets().includes(BUCKETS.key)) throw new Error("not a database of etcd: it has no keys");
-  const stateMachine = new StateMachine(ttl_s_min);
+  const stateMachine = new StateMachine(minTtlSeconds);
   stateMachine.store = new Store();
   db.forEach(BUCKETS.lease, (_key, value) => {
-    const { id, ttl_s } = leaseOf(value);
-    stateMachine.lessor.import(id, ttl_s);
+    const { id, ttlSeconds } = leaseOf(value);
+    stateMachine.lessor.import(id, ttlSeconds);
   });
   importKeys(db, stateMachine);
   stateMachine.auth = AuthStore.from(authOf(db));
@@ -79,12 +79,12 @@ function versionOf(bytes: Buffer, mod: number, sub: number, tombstone: boolean):
   return v;
 }
 
-function leaseOf(bytes: Buffer): { id: string; ttl_s: number } {
-  const lease = { id: "0", ttl_s: 0 };
+function leaseOf(bytes: Buffer): { id: string; ttlSeconds: number } {
+  const lease = { id: "0", ttlSeconds: 0 };
   const r = new Reader(bytes);
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
     if (tag === 0x08) lease.id = r.id();
-    else if (tag === 0x10) lease.ttl_s = r.int();
+    else if (tag === 0x10) lease.ttlSeconds = r.int();
     else r.skip(tag);
   }
   return lease;

@@ -10,13 +10,13 @@ const line = (key: string, more: Partial<KeyLine> = {}): KeyLine => ({
   modRevision: 4,
   version: 2,
   lease: "0",
-  ttl_s: 0,
+  ttlSeconds: 0,
   ...more,
 });
 
 test("keys keep their revisions and leases, and there is no history", () => {
   const lease = "9007199254740993";
-  const { store, lessor } = importKeyLines(formatKeyLines([line("a", { modRevision: 1e10, lease, ttl_s: 60 }), line("b")]), 1);
+  const { store, lessor } = importKeyLines(formatKeyLines([line("a", { modRevision: 1e10, lease, ttlSeconds: 60 }), line("b")]), 1);
   const { value, create, mod, version } = store.get("b") ?? {};
   assert.deepEqual([value, create, mod, version], ["\x00\n\xff", 3, 4, 2]);
   assert.deepEqual([store.revision, store.compacted], [1e10, 1e10]);

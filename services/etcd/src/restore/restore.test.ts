@@ -114,10 +114,10 @@ test("a store is the same after it was exported as a database and imported: keys
       sort: undefined,
       countOnly: false,
       keysOnly: false,
-      modRevision_min: 0,
-      modRevision_max: 0,
-      createRevision_min: 0,
-      createRevision_max: 0,
+      minModRevision: 0,
+      maxModRevision: 0,
+      minCreateRevision: 0,
+      maxCreateRevision: 0,
     };
     for (let revision = m.store.compacted; revision <= m.store.revision; revision++) {
       const at = (x: StateMachine) =>

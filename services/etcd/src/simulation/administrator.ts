@@ -14,7 +14,7 @@ export interface AdministratorDeps {
 }
 
 const RETRY_MS = 700;
-const MEMBERS_MAX = 6;
+const MAX_MEMBERS = 6;
 
 /** Changes the membership and runs maintenance, as an operator does with etcdctl. */
 export class Administrator {
@@ -63,7 +63,7 @@ export class Administrator {
     const activeMembers = members.filter((m) => m.kind !== "removed");
     if (this.changing) return;
     this.changing = true;
-    if (activeMembers.length < MEMBERS_MAX && simulator.chance(0.6)) await this.join(via, simulator.chance(0.7));
+    if (activeMembers.length < MAX_MEMBERS && simulator.chance(0.6)) await this.join(via, simulator.chance(0.7));
     else if (activeMembers.length > 1) await this.remove(via, simulator.pick(activeMembers));
     this.changing = false;
   }

@@ -1,29 +1,29 @@
 import type { WatchedEvent } from "@flotilla/checkers";
-import { CLOCK_RATE_MAX } from "./nemesis.ts";
+import { MAX_CLOCK_RATE } from "./nemesis.ts";
 
 /** What a client knows about a lease that it has held, with times in virtual milliseconds. */
 export interface HeldLease {
   readonly id: string;
-  readonly ttl_s: number;
+  readonly ttlSeconds: number;
   /** When the client sent the grant and each renewal that was acknowledged. */
-  readonly confirmed_ms: number[];
+  readonly confirmedMs: number[];
   /** The keys that were put with this lease, even if there was no response. */
   readonly keys: string[];
   /** Set once the client has requested revocation. `revision` is from the response, if there was one. */
-  revoked?: { readonly requested_ms: number; revision?: number };
+  revoked?: { readonly requestedMs: number; revision?: number };
 }
 
 /** Returns the minimum lifetime of a lease. Members' clocks may run fast, so this is less than the TTL. */
-export const minLifetime_ms = ({ ttl_s }: Pick<HeldLease, "ttl_s">) => (ttl_s * 1000) / CLOCK_RATE_MAX;
+export const minLifetimeMs = ({ ttlSeconds }: Pick<HeldLease, "ttlSeconds">) => (ttlSeconds * 1000) / MAX_CLOCK_RATE;
 
 /**
  * Checks that the keys of each lease were deleted when it expired or was revoked: atomically, and not too early. All leases must have had
- * time to expire. `writtenAt_ms` returns when a revision was first applied. Returns the violation, or undefined.
+ * time to expire. `writtenAtMs` returns when a revision was first applied. Returns the violation, or undefined.
  */
 export function checkLeases(
   leases: readonly HeldLease[],
   history: readonly WatchedEvent[],
-  writtenAt_ms: (revision: number) => number,
+  writtenAtMs: (revision: number) => number,
 ): string | undefined {
   const events = new Map<string, WatchedEvent[]>();
   for (const event of history) events.set(event.key, [...(events.get(event.key) ?? []), event]);
@@ -40,11 +40,11 @@ export function checkLeases(
     if (end === undefined) continue;
     const { revoked } = lease;
     if (revoked?.revision !== undefined && end > revoked.revision) return `lease ${lease.id} was revoked, but its keys were still there`;
-    const ended_ms = writtenAt_ms(end);
-    if (revoked && ended_ms >= revoked.requested_ms) continue;
-    const last_ms = Math.max(...lease.confirmed_ms);
-    if (ended_ms < last_ms + minLifetime_ms(lease)) {
-      return `the keys of lease ${lease.id} were deleted ${Math.round(ended_ms - last_ms)} ms after it was renewed for ${lease.ttl_s} s`;
+    const endedMs = writtenAtMs(end);
+    if (revoked && endedMs >= revoked.requestedMs) continue;
+    const lastMs = Math.max(...lease.confirmedMs);
+    if (endedMs < lastMs + minLifetimeMs(lease)) {
+      return `the keys of lease ${lease.id} were deleted ${Math.round(endedMs - lastMs)} ms after it was renewed for ${lease.ttlSeconds} s`;
     }
   }
   return undefined;

@@ -71,7 +71,7 @@ const BUGS = {
       const { stateMachine } = replica;
       const originalRestore = stateMachine.restore.bind(stateMachine);
       const forget = () => {
-        stateMachine.lessor.renew = (id) => stateMachine.lessor.get(id)!.ttl_s;
+        stateMachine.lessor.renew = (id) => stateMachine.lessor.get(id)!.ttlSeconds;
       };
       forget();
       stateMachine.restore = (other) => {
@@ -92,8 +92,8 @@ const BUGS = {
     member({ replica: { stateMachine } }, simulator) {
       const apply = stateMachine.apply.bind(stateMachine);
       let broken = false;
-      stateMachine.apply = (command, decoded, now_ms) => {
-        if (command.kind !== "put" || broken || !simulator.chance(0.01)) return apply(command, decoded, now_ms);
+      stateMachine.apply = (command, decoded, nowMs) => {
+        if (command.kind !== "put" || broken || !simulator.chance(0.01)) return apply(command, decoded, nowMs);
         broken = true;
         throw new Error("skipped");
       };
@@ -103,11 +103,11 @@ const BUGS = {
   "a member that drops proposals that are retried after a timeout": {
     member({ replica: { proposals } }) {
       const expire = proposals.expire.bind(proposals);
-      proposals.expire = (now_ms, term) => {
+      proposals.expire = (nowMs, term) => {
         const { submit } = proposals;
         proposals.submit = () => {};
         // The timeouts come early, because few faults of the simulation last as long as the real ones.
-        expire(now_ms + 5000, term);
+        expire(nowMs + 5000, term);
         proposals.submit = submit;
       };
     },

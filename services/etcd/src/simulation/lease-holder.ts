@@ -3,10 +3,10 @@ import { callOnce, frame } from "@flotilla/rpc/transport";
 import type { SimConnection } from "../virtual/connection.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";
-import { type HeldLease, minLifetime_ms } from "./check-leases.ts";
+import { type HeldLease, minLifetimeMs } from "./check-leases.ts";
 import type { Recording } from "./client.ts";
 
-const TTL_S = 2;
+const TTL_SECONDS = 2;
 const THINK_MS = [0, 500] as const;
 const CALL_TIMEOUT_MS = 1500;
 /** The probability that the client abandons its lease and requests a new one. A new leader may not have applied the latest leases yet. */
@@ -49,9 +49,9 @@ export class LeaseHolder {
 
   async run(): Promise<void> {
     while (!this.stopped) {
-      const granted_ms = this.simulator.now_ms;
+      const grantedMs = this.simulator.nowMs;
       const id = await this.onRandomMember(grant);
-      if (id) await this.hold({ id, ttl_s: TTL_S, confirmed_ms: [granted_ms], keys: [] });
+      if (id) await this.hold({ id, ttlSeconds: TTL_SECONDS, confirmedMs: [grantedMs], keys: [] });
       else await this.pause();
     }
   }
@@ -64,19 +64,19 @@ export class LeaseHolder {
     while (!this.stopped && !this.simulator.chance(NEW_LEASE_PROBABILITY)) {
       if (lease.keys.length < KEYS && !(await this.put(lease))) return this.lost(lease);
       await this.pause();
-      const sent_ms = this.simulator.now_ms;
-      const ttl_s = await this.onRandomMember((connection) => renew(connection, id));
-      if (ttl_s === 0) return this.lost(lease);
-      if (ttl_s !== undefined) lease.confirmed_ms.push(sent_ms);
+      const sentMs = this.simulator.nowMs;
+      const ttlSeconds = await this.onRandomMember((connection) => renew(connection, id));
+      if (ttlSeconds === 0) return this.lost(lease);
+      if (ttlSeconds !== undefined) lease.confirmedMs.push(sentMs);
     }
     if (this.simulator.chance(0.5)) await this.revoke(lease);
   }
 
   private lost(lease: HeldLease): void {
-    const held_ms = Math.round(this.simulator.now_ms - lease.confirmed_ms.at(-1)!);
-    this.simulator.note(this.name, `has lost lease ${lease.id} after ${held_ms} ms`);
-    if (held_ms >= minLifetime_ms(lease)) return;
-    this.onViolation(`${this.name} has lost lease ${lease.id} of ${lease.ttl_s} s only ${held_ms} ms after it was granted or renewed`);
+    const heldMs = Math.round(this.simulator.nowMs - lease.confirmedMs.at(-1)!);
+    this.simulator.note(this.name, `has lost lease ${lease.id} after ${heldMs} ms`);
+    if (heldMs >= minLifetimeMs(lease)) return;
+    this.onViolation(`${this.name} has lost lease ${lease.id} of ${lease.ttlSeconds} s only ${heldMs} ms after it was granted or renewed`);
   }
 
   /** Puts a key with the lease. Returns false if a member says that there is no such lease. */
@@ -110,7 +110,7 @@ export class LeaseHolder {
   }
 
   private async revoke(lease: HeldLease): Promise<void> {
-    const revoked: HeldLease["revoked"] = { requested_ms: this.simulator.now_ms };
+    const revoked: HeldLease["revoked"] = { requestedMs: this.simulator.nowMs };
     lease.revoked = revoked;
     const request = rpc.LeaseRevokeRequest.encode({ ID: lease.id }).finish();
     revoked.revision = await this.onRandomMember(
@@ -139,7 +139,7 @@ export class LeaseHolder {
 }
 
 async function grant(connection: SimConnection): Promise<string> {
-  const request = rpc.LeaseGrantRequest.encode({ TTL: TTL_S, ID: "0" }).finish();
+  const request = rpc.LeaseGrantRequest.encode({ TTL: TTL_SECONDS, ID: "0" }).finish();
   return rpc.LeaseGrantResponse.decode(await callOnce(connection, "/etcdserverpb.Lease/LeaseGrant", request)).ID;
 }
 

@@ -17,10 +17,10 @@ const PAUSE_MS = [20, 4000] as const;
 const ITERATION_MS = [5, 100] as const;
 /** The probability per tick that all partitions heal, or that space is freed on a disk. Each run picks one. */
 const HEAL = [0.01, 0.03, 0.1] as const;
-const FREE_BYTES_MAX = 30_000;
-const CLOCK_RATE_MIN = 0.7;
+const MAX_FREE_BYTES = 30_000;
+const MIN_CLOCK_RATE = 0.7;
 /** The fastest that a member's clock runs, in seconds per second. */
-export const CLOCK_RATE_MAX = 1.4;
+export const MAX_CLOCK_RATE = 1.4;
 
 /** A storm disables some kinds of faults, and makes others this many times more likely (swarm testing). */
 const STORM = [0, 1, 6, 6] as const;
@@ -51,7 +51,7 @@ export class Nemesis {
     const { simulator, network, members, watchers, sameClocks } = this.deps;
     const maybeLeader = (leader: SimMember | undefined) => (simulator.chance(0.5) ? leader : undefined);
     // Short pauses are as likely as long ones.
-    const pause_ms = () => PAUSE_MS[0] * (PAUSE_MS[1] / PAUSE_MS[0]) ** simulator.random.next();
+    const pauseMs = () => PAUSE_MS[0] * (PAUSE_MS[1] / PAUSE_MS[0]) ** simulator.random.next();
     return [
       { probability: 0.012, inject: (target) => target.stop("killed", false) },
       { probability: 0.008, inject: (target) => target.stop("power failure", true) },
@@ -64,10 +64,10 @@ export class Nemesis {
       },
       { probability: 0.012, inject: (target, leader) => this.partition(maybeLeader(leader) ?? target) },
       { probability: 0.01, inject: (target) => network.reset(target.url, simulator.pick(members).url) },
-      { probability: 0.008, inject: (target, leader) => (maybeLeader(leader) ?? target).pause(pause_ms()) },
+      { probability: 0.008, inject: (target, leader) => (maybeLeader(leader) ?? target).pause(pauseMs()) },
       {
         probability: 0.008,
-        inject: (target, leader) => (maybeLeader(leader) ?? target).beBusy(simulator.between(...ITERATION_MS), pause_ms()),
+        inject: (target, leader) => (maybeLeader(leader) ?? target).beBusy(simulator.between(...ITERATION_MS), pauseMs()),
       },
       { probability: 0.02, inject: () => this.changeNetworkFaults() },
       {
@@ -85,15 +85,15 @@ export class Nemesis {
       {
         probability: 0.004,
         inject(target) {
-          target.disk.free_bytes = Math.floor(simulator.between(0, FREE_BYTES_MAX));
-          simulator.note(target.name, `has ${target.disk.free_bytes} bytes free on its disk`);
+          target.disk.freeBytes = Math.floor(simulator.between(0, MAX_FREE_BYTES));
+          simulator.note(target.name, `has ${target.disk.freeBytes} bytes free on its disk`);
         },
       },
       {
         probability: 0.01,
         inject(target) {
-          const rate = sameClocks ? 1 : simulator.between(CLOCK_RATE_MIN, CLOCK_RATE_MAX);
-          target.clock?.drift({ rate, offset_ms: simulator.between(-60_000, 60_000) });
+          const rate = sameClocks ? 1 : simulator.between(MIN_CLOCK_RATE, MAX_CLOCK_RATE);
+          target.clock?.drift({ rate, offsetMs: simulator.between(-60_000, 60_000) });
         },
       },
       { probability: 0.01, inject: (target) => void this.administrator.compact(target) },
@@ -118,8 +118,8 @@ export class Nemesis {
     for (const m of members) {
       m.disk.slowness = 1;
       m.disk.broken = false;
-      m.disk.free_bytes = Infinity;
-      m.clock?.drift({ rate: 1, offset_ms: 0 });
+      m.disk.freeBytes = Infinity;
+      m.clock?.drift({ rate: 1, offsetMs: 0 });
     }
   }
 
@@ -131,7 +131,7 @@ export class Nemesis {
     const leader = this.deps.members.find((m) => m.node?.role === "leader");
     for (const { probability, inject } of this.faults) if (simulator.chance(probability)) inject(target, leader);
     if (simulator.chance(this.heal)) network.heal();
-    if (simulator.chance(this.heal)) target.disk.free_bytes = Infinity;
+    if (simulator.chance(this.heal)) target.disk.freeBytes = Infinity;
   }
 
   /** Restarts processes after they exit, like a supervisor, until the end of the run. */
@@ -158,10 +158,10 @@ export class Nemesis {
   private changeNetworkFaults(): void {
     const { simulator, network } = this.deps;
     network.faults = simulator.pick([
-      { loss: 0, duplication: 0, delay_ms: [0.1, 0.5] },
-      { loss: 0.02, duplication: 0.05, delay_ms: [0.1, 20] },
-      { loss: 0.2, duplication: 0.1, delay_ms: [1, 50] },
-      { loss: 0, duplication: 0, delay_ms: [20, 200] },
+      { loss: 0, duplication: 0, delayMs: [0.1, 0.5] },
+      { loss: 0.02, duplication: 0.05, delayMs: [0.1, 20] },
+      { loss: 0.2, duplication: 0.1, delayMs: [1, 50] },
+      { loss: 0, duplication: 0, delayMs: [20, 200] },
     ]);
   }
 }

@@ -13,10 +13,10 @@ export class Oracle {
   private readonly events: WatchedEvent[] = [];
   private readonly seen = new WeakMap<Store, number>();
   /** When the first member wrote each revision. */
-  readonly writtenAt_ms: number[] = [0, 0];
-  private readonly simulator: Pick<Simulator, "now_ms">;
+  readonly writtenAtMs: number[] = [0, 0];
+  private readonly simulator: Pick<Simulator, "nowMs">;
 
-  constructor(simulator: Pick<Simulator, "now_ms">) {
+  constructor(simulator: Pick<Simulator, "nowMs">) {
     this.simulator = simulator;
   }
 
@@ -50,7 +50,7 @@ export class Oracle {
     if (!known) {
       if (mod !== this.revisions.length) throw new ViolationError(`${member} writes revision ${mod} after ${this.revision}`);
       this.revisions.push([...versions]);
-      this.writtenAt_ms.push(this.simulator.now_ms);
+      this.writtenAtMs.push(this.simulator.nowMs);
       for (const v of versions) this.events.push(eventOf(v));
       return;
     }

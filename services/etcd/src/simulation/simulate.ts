@@ -16,7 +16,7 @@ import { Oracle } from "./oracle.ts";
 export interface EtcdSimOptions {
   readonly seed: number;
   /** How long faults are injected, in virtual time. */
-  readonly faults_ms?: number;
+  readonly faultsMs?: number;
   /** A bug to inject, to prove that the checkers find it. */
   readonly bug?: BugName;
   /** Receives every line of the trace. */
@@ -114,7 +114,7 @@ class EtcdSimulation {
     for (const actor of [...this.clients, ...this.watchers, ...this.holders, this.lister]) void actor.run();
     await this.advance(700);
     this.nemesis.begin();
-    await this.advance(this.options.faults_ms ?? FAULTS_MS);
+    await this.advance(this.options.faultsMs ?? FAULTS_MS);
     this.nemesis.end();
     simulator.note("-", "no faults from here on");
     this.network.faults = QUIET;
@@ -162,8 +162,8 @@ class EtcdSimulation {
     return member;
   }
 
-  private advance(duration_ms: number): Promise<void> {
-    return this.simulator.run(duration_ms, () => {
+  private advance(durationMs: number): Promise<void> {
+    return this.simulator.run(durationMs, () => {
       if (this.violation) throw new ViolationError(this.violation);
       this.checker.observe(this.members);
       for (const m of this.members) {
@@ -208,7 +208,7 @@ class EtcdSimulation {
     this.throwIfViolated(checkAcknowledged(operations, history));
     this.throwIfViolated(checkPages(this.lister.pages, history));
     const leases = this.holders.flatMap((h) => h.leases);
-    this.throwIfViolated(checkLeases(leases, history, (revision) => this.oracle.writtenAt_ms[revision]!));
+    this.throwIfViolated(checkLeases(leases, history, (revision) => this.oracle.writtenAtMs[revision]!));
     const verdict = checkLinearizable(kvModel, resolveIndeterminate(operations, history), 200_000);
     if (verdict.verdict === "violation") throw new ViolationError(`not linearizable: ${verdict.message}`);
   }

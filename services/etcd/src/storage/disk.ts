@@ -8,8 +8,8 @@ export interface Disk {
   read(path: string): Buffer;
   /** Reads a file in another thread, so that several files can be read at the same time. Simulated disks don't have this method. */
   readInBackground?: ((path: string) => Promise<Buffer>) | undefined;
-  /** Opens a file for writing and creates it if necessary. It keeps the first `keep_bytes` bytes and removes the rest. */
-  open(path: string, keep_bytes: number): Promise<DiskFile>;
+  /** Opens a file for writing and creates it if necessary. It keeps the first `keepBytes` bytes and removes the rest. */
+  open(path: string, keepBytes: number): Promise<DiskFile>;
   /** Renames a file atomically. The new name is durable when the promise resolves. */
   rename(from: string, to: string): Promise<void>;
   remove(path: string): void;
@@ -17,10 +17,10 @@ export interface Disk {
 
 export interface DiskFile {
   /**
-   * @param zeros_bytes how much zero padding may be preallocated after the data, if there is space. Later appends overwrite it, so the file
+   * @param zerosBytes how much zero padding may be preallocated after the data, if there is space. Later appends overwrite it, so the file
    *   doesn't grow then. Padding may remain if the file isn't closed
    */
-  append(data: Buffer, zeros_bytes?: number): Promise<void>;
+  append(data: Buffer, zerosBytes?: number): Promise<void>;
   /** Resolves when everything that was appended is on the disk. */
   sync(): Promise<void>;
   /**

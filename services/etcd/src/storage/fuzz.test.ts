@@ -16,7 +16,7 @@ const DIR = "/wal";
 const options = (disk: ReturnType<typeof memoryDisk>) => ({
   disk,
   dir: DIR,
-  segment_bytes_max: 900,
+  maxSegmentBytes: 900,
   onFailure: (error: Error) => assert.fail(error),
 });
 const write = (wal: Wal, batch: Partial<WalBatch>) =>

@@ -44,13 +44,13 @@ export function nodeDisk({ syncs = true } = {}): Disk {
     },
     read: (path) => readFileSync(path),
     readInBackground: (path) => readFile(path),
-    async open(path, keep_bytes) {
-      const fd = await openFile(path, keep_bytes === 0 ? "w" : "r+", 0o600);
-      await truncate(fd, keep_bytes);
-      if (!syncs) return { ...nodeFile(fd, undefined, keep_bytes), sync: async () => {} };
+    async open(path, keepBytes) {
+      const fd = await openFile(path, keepBytes === 0 ? "w" : "r+", 0o600);
+      await truncate(fd, keepBytes);
+      if (!syncs) return { ...nodeFile(fd, undefined, keepBytes), sync: async () => {} };
       await syncDirectory(dirname(path));
       const syncing = hasSyncingWrites() ? await openFile(path, constants.O_WRONLY | constants.O_DSYNC) : undefined;
-      return nodeFile(fd, syncing, keep_bytes);
+      return nodeFile(fd, syncing, keepBytes);
     },
     async rename(from, to) {
       renameSync(from, to);
@@ -64,8 +64,8 @@ export function nodeDisk({ syncs = true } = {}): Disk {
  * File descriptors are reused after close. So every in-flight operation must complete first, or it would corrupt another file.
  * @param syncing the same file, opened with O_DSYNC
  */
-function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): DiskFile {
-  let position = from_bytes;
+function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): DiskFile {
+  let position = fromBytes;
   let hasZeros = false;
   let closed = false;
   const running = new Set<Promise<void>>();
@@ -77,10 +77,10 @@ function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): 
     result.then(done, done);
     return result;
   };
-  const append = (to: number, data: Buffer, zeros_bytes = 0) =>
+  const append = (to: number, data: Buffer, zerosBytes = 0) =>
     new Promise<void>((resolve, reject) => {
-      const padded = zeros_bytes > 0 ? Buffer.concat([data], data.length + zeros_bytes) : data;
-      hasZeros ||= zeros_bytes > 0;
+      const padded = zerosBytes > 0 ? Buffer.concat([data], data.length + zerosBytes) : data;
+      hasZeros ||= zerosBytes > 0;
       const next = (offset: number) => {
         write(to, padded, offset, padded.length - offset, position, (error, written) => {
           if (error) return reject(error);
@@ -92,8 +92,8 @@ function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): 
       next(0);
     });
   return {
-    append: (data, zeros_bytes) => use(() => append(fd, data, zeros_bytes)),
-    appendSynced: syncing === undefined ? undefined : (data, zeros_bytes) => use(() => append(syncing, data, zeros_bytes)),
+    append: (data, zerosBytes) => use(() => append(fd, data, zerosBytes)),
+    appendSynced: syncing === undefined ? undefined : (data, zerosBytes) => use(() => append(syncing, data, zerosBytes)),
     sync: () => use(() => syncData(fd)),
     async close() {
       if (closed) return;

@@ -2,7 +2,7 @@ import { RECORD_HEADER_BYTES, sealRecord } from "./record.ts";
 
 const FIRST_BYTES = 64 << 10;
 /** A larger buffer is released after use, so that a few large writes don't occupy memory forever. */
-const KEPT_BYTES_MAX = 4 << 20;
+const MAX_KEPT_BYTES = 4 << 20;
 
 /**
  * Collects records in one buffer, which is reused. All writes pass through it, so a new buffer each time would be a lot of
@@ -36,7 +36,7 @@ export class RecordBuffer {
 
   clear(): void {
     this.used = 0;
-    if (this.memory.length > KEPT_BYTES_MAX) this.memory = Buffer.allocUnsafeSlow(FIRST_BYTES);
+    if (this.memory.length > MAX_KEPT_BYTES) this.memory = Buffer.allocUnsafeSlow(FIRST_BYTES);
   }
 
   private reserve(more: number): void {

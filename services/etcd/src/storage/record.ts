@@ -9,7 +9,7 @@ import { crc32 } from "node:zlib";
  * everything before this record had been synced when it was written, so an invalid record before it is corruption, not a torn write.
  */
 export const RECORD_HEADER_BYTES = 16;
-export const RECORD_BYTES_MAX = 1 << 30;
+export const MAX_RECORD_BYTES = 1 << 30;
 const SECTOR_BYTES = 512;
 const SYNCED_BEFORE = 0x80000000;
 
@@ -57,7 +57,7 @@ export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "
     return isUnfinished(data, offset, offset + RECORD_HEADER_BYTES) ? "torn" : "corrupt";
   }
   const length = data.readUInt32LE(offset);
-  if (length > RECORD_BYTES_MAX) return "corrupt";
+  if (length > MAX_RECORD_BYTES) return "corrupt";
   const end = offset + RECORD_HEADER_BYTES + length;
   if (end > data.length) return "torn";
   const payload = data.subarray(offset + RECORD_HEADER_BYTES, end);

@@ -18,9 +18,9 @@ import {
 export class CorruptLogError extends Error {
   override name = "CorruptLogError";
 
-  constructor(file: string, offset_bytes: number, what: string) {
+  constructor(file: string, offsetBytes: number, what: string) {
     super(
-      `${file}: ${what} at offset ${offset_bytes}. This member's WAL is corrupt; remove the member from the cluster, ` +
+      `${file}: ${what} at offset ${offsetBytes}. This member's WAL is corrupt; remove the member from the cluster, ` +
         "wipe its data directory and add it again.",
     );
   }
@@ -54,14 +54,14 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   const readFrom = async (first: number) => {
     const segments = await Promise.all(all.slice(first).map(read));
     const state: ReplayState = { entries: [], last: after };
-    let good_bytes = 0;
+    let goodBytes = 0;
     for (const [i, name] of all.entries()) {
       if (i < first) continue;
       if (i > first && sequenceOf(name) !== sequenceOf(all[i - 1]!) + 1)
         throw new CorruptLogError(name, 0, "the segment before is missing");
-      good_bytes = readSegment(segments[i - first]!, pathOf(dir, name), i === all.length - 1, after, state);
+      goodBytes = readSegment(segments[i - first]!, pathOf(dir, name), i === all.length - 1, after, state);
     }
-    return { state, good_bytes };
+    return { state, goodBytes };
   };
   // Skips the segments that contain only entries up to the snapshot.
   const first = Math.max(
@@ -70,8 +70,8 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   );
   let found = await readFrom(first);
   // The last segment may have been torn during its creation. The metadata and the hard state are then in the previous one.
-  if (found.good_bytes === 0 && first > 0 && first === all.length - 1) found = await readFrom(first - 1);
-  const { state, good_bytes } = found;
+  if (found.goodBytes === 0 && first > 0 && first === all.length - 1) found = await readFrom(first - 1);
+  const { state, goodBytes } = found;
   const lastName = all[all.length - 1]!;
   if (!state.meta) {
     // The very first segment is torn, because the process crashed while creating it. So nothing in it was ever acknowledged.
@@ -82,12 +82,12 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   const { meta, hardState, entries, last } = state;
   const lost = (hardState?.commit ?? 0) > Math.max(after, last);
   if (lost)
-    throw new CorruptLogError(pathOf(dir, lastName), good_bytes, `the log ends at entry ${last}, before the commit ${hardState?.commit},`);
+    throw new CorruptLogError(pathOf(dir, lastName), goodBytes, `the log ends at entry ${last}, before the commit ${hardState?.commit},`);
   // If the last segment is torn at its very start, it is recreated with the records that every segment begins with.
   const file =
-    good_bytes === 0 ? await createSegment(disk, dir, lastName, meta, hardState) : await disk.open(pathOf(dir, lastName), good_bytes);
+    goodBytes === 0 ? await createSegment(disk, dir, lastName, meta, hardState) : await disk.open(pathOf(dir, lastName), goodBytes);
   await file.sync();
-  const at = { sequence: sequenceOf(lastName), size_bytes: good_bytes, last, hardState };
+  const at = { sequence: sequenceOf(lastName), sizeBytes: goodBytes, last, hardState };
   return { wal: new Wal({ ...options, meta }, file, at), contents: { meta, hardState, entries } };
 }
 

@@ -18,10 +18,10 @@ const root = mkdtempSync(join(tmpdir(), "wal-test-"));
 after(() => rmSync(root, { recursive: true, force: true }));
 let count = 0;
 
-const fresh = (segment_bytes_max?: number) => ({
+const fresh = (maxSegmentBytes?: number) => ({
   disk: nodeDisk(),
   dir: join(root, String(count++)),
-  segment_bytes_max,
+  maxSegmentBytes,
   onFailure: (error: Error) => {
     throw error;
   },
@@ -65,8 +65,8 @@ test("a log with several segments is read as it was written", async () => {
 test("a log can be read after each of its writes, even if the next entries are already waiting", async () => {
   const disk = memoryDisk();
   const snapshots: Map<string, Buffer>[] = [];
-  const open: typeof disk.open = async (path, keep_bytes) => {
-    const file = await disk.open(path, keep_bytes);
+  const open: typeof disk.open = async (path, keepBytes) => {
+    const file = await disk.open(path, keepBytes);
     const append = async (data: Buffer) => {
       await file.append(data);
       snapshots.push(new Map(disk.files));
@@ -89,8 +89,8 @@ test("a log can be read after each of its writes, even if the next entries are a
 test("a write only syncs itself if everything before it is synced already", async () => {
   const disk = memoryDisk();
   const steps: string[] = [];
-  const open: typeof disk.open = async (path, keep_bytes) => {
-    const file = await disk.open(path, keep_bytes);
+  const open: typeof disk.open = async (path, keepBytes) => {
+    const file = await disk.open(path, keepBytes);
     const recording = (step: string) => async (data: Buffer) => {
       steps.push(step);
       await file.append(data);
@@ -272,9 +272,9 @@ test("a WAL that ends before its own commit index is rejected", async () => {
 
 test("after a failed write or sync nothing more is acknowledged or written, and everything acknowledged before is still there", async () => {
   const failures: [Partial<DiskFaults>, string][] = [
-    [{ syncFailure_permille: 1000 }, "EIO"],
-    [{ full: true, fullAfter_bytes: 10 }, "ENOSPC"],
-    [{ full: true, fullAfter_bytes: 0 }, "ENOSPC"],
+    [{ syncFailurePermille: 1000 }, "EIO"],
+    [{ full: true, fullAfterBytes: 10 }, "ENOSPC"],
+    [{ full: true, fullAfterBytes: 0 }, "ENOSPC"],
   ];
   for (const [disk, code] of failures) {
     const faults = new Faults();

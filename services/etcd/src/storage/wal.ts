@@ -30,7 +30,7 @@ const ENTRY_HEADER_BYTES = 17;
 /** A small write that grows its segment preallocates this much zero padding. */
 const ZEROS_BYTES = 256 << 10;
 /** Larger writes get no padding, because few of them would fit into it, and each byte would be written twice. */
-const SMALL_WRITE_BYTES_MAX = 8 << 10;
+const MAX_SMALL_WRITE_BYTES = 8 << 10;
 
 /** The state of the WAL after some records: the index of its last entry, and Raft's hard state. */
 interface Position {
@@ -59,12 +59,12 @@ export class Wal {
   private readonly disk: Disk;
   private readonly dir: string;
   private readonly meta: WalMeta;
-  private readonly segment_bytes_max: number;
+  private readonly maxSegmentBytes: number;
   private readonly onFailure: (error: Error) => void;
   private file: DiskFile;
-  private size_bytes: number;
+  private sizeBytes: number;
   /** Where the zero padding of the current segment ends. */
-  private zerosEnd_bytes = 0;
+  private zerosEndBytes = 0;
   /** Number of the newest segment that is known to be on disk. */
   private sequence: number;
   private pending: Pending;
@@ -78,15 +78,15 @@ export class Wal {
   /** Called at the start of each sync. The returned function is called at the end, so that metrics can measure the time. */
   onSync: () => () => void = () => () => {};
 
-  constructor(options: WalOptions, file: DiskFile, at: Position & { sequence: number; size_bytes: number }) {
+  constructor(options: WalOptions, file: DiskFile, at: Position & { sequence: number; sizeBytes: number }) {
     this.disk = options.disk;
     this.dir = options.dir;
     this.meta = options.meta;
-    this.segment_bytes_max = options.segment_bytes_max ?? 64 << 20;
+    this.maxSegmentBytes = options.maxSegmentBytes ?? 64 << 20;
     this.onFailure = options.onFailure;
     this.file = file;
     this.sequence = at.sequence;
-    this.size_bytes = at.size_bytes;
+    this.sizeBytes = at.sizeBytes;
     this.pending = { records: new RecordBuffer(), done: [], sync: false, position: { last: at.last, hardState: at.hardState } };
   }
 
@@ -152,16 +152,16 @@ export class Wal {
     if (!dirty) markSyncedBefore(bytes);
     this.dirty = true;
     const inOneStep = sync && !dirty ? file.appendSynced : undefined;
-    const zeros_bytes = this.padding(bytes);
-    if (!inOneStep) await file.append(bytes, zeros_bytes);
+    const zerosBytes = this.padding(bytes);
+    if (!inOneStep) await file.append(bytes, zerosBytes);
     if (sync) {
       const observed = this.onSync();
-      await (inOneStep ? inOneStep(bytes, zeros_bytes) : file.sync());
+      await (inOneStep ? inOneStep(bytes, zerosBytes) : file.sync());
       this.dirty = false;
       observed();
     }
-    this.size_bytes += bytes.length;
-    if (this.size_bytes >= this.segment_bytes_max) await this.cut(position);
+    this.sizeBytes += bytes.length;
+    if (this.sizeBytes >= this.maxSegmentBytes) await this.cut(position);
   }
 
   /**
@@ -170,10 +170,10 @@ export class Wal {
    * the segment size limit, so a complete segment has none.
    */
   private padding({ length }: Buffer): number {
-    const end_bytes = this.size_bytes + length;
-    if (end_bytes <= this.zerosEnd_bytes || length > SMALL_WRITE_BYTES_MAX) return 0;
-    this.zerosEnd_bytes = Math.min(end_bytes + ZEROS_BYTES, this.segment_bytes_max);
-    return Math.max(0, this.zerosEnd_bytes - end_bytes);
+    const endBytes = this.sizeBytes + length;
+    if (endBytes <= this.zerosEndBytes || length > MAX_SMALL_WRITE_BYTES) return 0;
+    this.zerosEndBytes = Math.min(endBytes + ZEROS_BYTES, this.maxSegmentBytes);
+    return Math.max(0, this.zerosEndBytes - endBytes);
   }
 
   /**
@@ -188,8 +188,8 @@ export class Wal {
     const name = segmentName(sequence, last + 1);
     this.file = await createSegment(this.disk, this.dir, name, this.meta, hardState);
     this.sequence = sequence;
-    this.size_bytes = 0;
-    this.zerosEnd_bytes = 0;
+    this.sizeBytes = 0;
+    this.zerosEndBytes = 0;
   }
 }
 
@@ -197,7 +197,7 @@ export interface WalOptions {
   disk: Disk;
   dir: string;
   meta: WalMeta;
-  segment_bytes_max?: number | undefined;
+  maxSegmentBytes?: number | undefined;
   /** Called when a write or sync has failed. The member must stop then. */
   onFailure(error: Error): void;
 }
@@ -205,7 +205,7 @@ export interface WalOptions {
 export async function createWal(options: WalOptions, firstIndex: number, hardState: HardState | undefined): Promise<Wal> {
   options.disk.mkdir(options.dir);
   const file = await createSegment(options.disk, options.dir, segmentName(0, firstIndex), options.meta, hardState);
-  return new Wal(options, file, { sequence: 0, size_bytes: 0, last: firstIndex - 1, hardState });
+  return new Wal(options, file, { sequence: 0, sizeBytes: 0, last: firstIndex - 1, hardState });
 }
 
 export async function createSegment(

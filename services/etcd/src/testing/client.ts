@@ -64,10 +64,10 @@ export class EtcdClient extends MemberClient {
 
 /**
  * Waits until one of the members is the leader. Returns its position in the list.
- * @throws Error after `timeout_ms`
+ * @throws Error after `timeoutMs`
  */
-export async function waitForLeader(clients: readonly EtcdClient[], timeout_ms = 180_000): Promise<number> {
-  const until = performance.now() + timeout_ms;
+export async function waitForLeader(clients: readonly EtcdClient[], timeoutMs = 180_000): Promise<number> {
+  const until = performance.now() + timeoutMs;
   for (;;) {
     for (const [i, c] of clients.entries()) if (await c.leads().catch(() => false)) return i;
     if (performance.now() > until) throw new Error("no leader");
@@ -78,10 +78,10 @@ export async function waitForLeader(clients: readonly EtcdClient[], timeout_ms =
 /**
  * Waits until every member serves a linearizable read, and returns the leader's index in the list. A test that calls each member needs
  * this, because a quorum can elect a leader while the other members are still starting.
- * @throws Error after `timeout_ms`
+ * @throws Error after `timeoutMs`
  */
-export async function waitForEachMember(clients: readonly EtcdClient[], timeout_ms = 180_000): Promise<number> {
-  const until = performance.now() + timeout_ms;
+export async function waitForEachMember(clients: readonly EtcdClient[], timeoutMs = 180_000): Promise<number> {
+  const until = performance.now() + timeoutMs;
   for (const c of clients) {
     while (!(await c.get("-").catch(() => undefined))) {
       if (performance.now() > until) throw new Error(`${c.url} does not respond`);

@@ -16,8 +16,8 @@ export function memoryDisk(files = new Map<string, Buffer>()): Disk & { files: M
         .map((p) => p.slice(path.length + 1))
         .sort(),
     read: (path) => files.get(path)!,
-    open: async (path, keep_bytes) => {
-      files.set(path, Buffer.from(files.get(path)?.subarray(0, keep_bytes) ?? []));
+    open: async (path, keepBytes) => {
+      files.set(path, Buffer.from(files.get(path)?.subarray(0, keepBytes) ?? []));
       return handle(path);
     },
     rename: async (from, to) => {

@@ -35,7 +35,7 @@ const CLOSED_WIRE: Wire = { toServer() {}, toClient() {}, caller: runInline, cal
 
 /** The flow control window: a sender has to wait while more than this is in flight to one receiver. */
 const WINDOW_BYTES = 4096;
-const HEADERS_BYTES_MAX = 64 << 10;
+const MAX_HEADERS_BYTES = 64 << 10;
 
 /** A connection, as seen by the side that has opened it. */
 export class SimConnection implements Connection {
@@ -82,7 +82,7 @@ export class SimConnection implements Connection {
   }
 
   request(block: Buffer, handler: StreamHandler): OpenStream {
-    const headers = new HpackDecoder({ table_bytes_max: 0, headers_bytes_max: HEADERS_BYTES_MAX }).decode(block);
+    const headers = new HpackDecoder({ maxTableBytes: 0, maxHeadersBytes: MAX_HEADERS_BYTES }).decode(block);
     const client = new ClientEnd(this.wire, headers, handler, this.serverSide);
     if (this.closed) {
       queueMicrotask(() => client.over(new UnsentError(new Error("connect ECONNREFUSED"))));
@@ -126,7 +126,7 @@ export class SimConnection implements Connection {
 class ClientEnd implements OpenStream {
   readonly server: ServerEnd;
   readonly handler: StreamHandler;
-  waiting_bytes = 0;
+  waitingBytes = 0;
   closed = false;
   onOver: () => void = () => {};
   private ended = false;
@@ -144,13 +144,13 @@ class ClientEnd implements OpenStream {
     this.ended = end;
     this.pendingWriteCallbacks.add(taken);
     const copy = Buffer.from(data);
-    this.waiting_bytes += copy.length;
+    this.waitingBytes += copy.length;
     this.wire.toServer(() => {
       if (!this.server.closed) this.server.onData(copy);
       // Overwrites the chunk, because the real connection reuses its memory. Code that has kept the chunk instead of copying it
       // then fails.
       copy.fill(0xdd);
-      this.waiting_bytes -= copy.length;
+      this.waitingBytes -= copy.length;
       if (this.pendingWriteCallbacks.delete(taken)) taken();
       if (end && !this.server.closed) this.server.onEnd();
     });
@@ -188,7 +188,7 @@ class ServerEnd implements CallStream {
   ended = false;
   closed = false;
   full = false;
-  waiting_bytes = 0;
+  waitingBytes = 0;
   private readonly client: ClientEnd;
   private readonly wire: Wire;
 
@@ -209,13 +209,13 @@ class ServerEnd implements CallStream {
     if (this.closed || this.ended) return;
     this.open();
     const copy = Buffer.from(data);
-    this.waiting_bytes += copy.length;
-    this.full ||= this.waiting_bytes > WINDOW_BYTES;
+    this.waitingBytes += copy.length;
+    this.full ||= this.waitingBytes > WINDOW_BYTES;
     this.wire.toClient(() => {
       if (!this.client.closed) this.client.handler.data(copy);
       copy.fill(0xdd);
-      this.waiting_bytes -= copy.length;
-      if (!this.full || this.waiting_bytes > 0) return;
+      this.waitingBytes -= copy.length;
+      if (!this.full || this.waitingBytes > 0) return;
       this.full = false;
       if (!this.closed) this.onDrain();
     });

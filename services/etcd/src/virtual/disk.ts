@@ -7,9 +7,9 @@ interface File {
   chunks: Buffer[];
   length: number;
   /** How many bytes from the start are on the disk for certain. The rest may be lost in a power failure. */
-  durable_bytes: number;
+  durableBytes: number;
   /** If this is beyond `length`, zeros follow the contents up to here. */
-  zerosEnd_bytes?: number;
+  zerosEndBytes?: number;
 }
 
 const WRITE_MS = [0.02, 0.1] as const;
@@ -34,7 +34,7 @@ export class SimDisk {
   /** True if every sync fails. */
   broken = false;
   /** The free space on the disk. */
-  free_bytes = Infinity;
+  freeBytes = Infinity;
 
   /** @param onViolation called if a process misuses its files */
   constructor(simulator: Simulator, onViolation: (what: string) => void) {
@@ -59,11 +59,11 @@ export class SimDisk {
       read: (path) => {
         const file = this.files.get(path);
         if (!file) throw new Error(`ENOENT: no such file, open '${path}'`);
-        return Buffer.concat([contents(file)], Math.max(file.length, file.zerosEnd_bytes ?? 0));
+        return Buffer.concat([contents(file)], Math.max(file.length, file.zerosEndBytes ?? 0));
       },
-      open: async (path, keep_bytes) => {
+      open: async (path, keepBytes) => {
         const before = this.files.get(path);
-        const old = before ? contents(before).subarray(0, keep_bytes) : Buffer.alloc(0);
+        const old = before ? contents(before).subarray(0, keepBytes) : Buffer.alloc(0);
         const file = fileOf(old);
         await ioDelay(SYNC_MS);
         this.files.set(path, file);
@@ -96,13 +96,13 @@ export class SimDisk {
     this.processExits();
     const { simulator } = this;
     for (const file of this.files.values()) {
-      const unsynced = file.length - file.durable_bytes;
+      const unsynced = file.length - file.durableBytes;
       if (unsynced === 0) continue;
-      const length = file.durable_bytes + Math.floor(simulator.random.next() * (unsynced + 1));
+      const length = file.durableBytes + Math.floor(simulator.random.next() * (unsynced + 1));
       const data = Buffer.from(contents(file).subarray(0, length));
       // The file may already have its new length while some of its sectors are still empty. The disk writes them in any order.
       if (simulator.chance(0.5)) {
-        for (let from = file.durable_bytes; from < length; ) {
+        for (let from = file.durableBytes; from < length; ) {
           const to = Math.min(length, (Math.floor(from / SECTOR_BYTES) + 1) * SECTOR_BYTES);
           if (simulator.chance(0.3)) data.fill(0, from, to);
           from = to;
@@ -145,41 +145,41 @@ export class SimDisk {
     }
   }
 
-  private handle(file: File, ioDelay: (range_ms: readonly [number, number]) => Promise<void>): DiskFile {
+  private handle(file: File, ioDelay: (rangeMs: readonly [number, number]) => Promise<void>): DiskFile {
     let writing = 0;
     let closed = false;
     const mustBeOpen = () => {
       // A real file descriptor may have been reused by now, and the write would corrupt another file.
       if (closed) this.onViolation("a closed file is written");
     };
-    const append = async (data: Buffer, zeros_bytes = 0) => {
+    const append = async (data: Buffer, zerosBytes = 0) => {
       mustBeOpen();
       writing++;
       await ioDelay(WRITE_MS);
       writing--;
-      const fits = Math.min(data.length, this.free_bytes);
-      this.free_bytes -= fits;
+      const fits = Math.min(data.length, this.freeBytes);
+      this.freeBytes -= fits;
       file.chunks.push(copyOf(data.subarray(0, fits)));
       file.length += fits;
       if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
-      if (zeros_bytes > 0) file.zerosEnd_bytes = file.length + zeros_bytes;
+      if (zerosBytes > 0) file.zerosEndBytes = file.length + zerosBytes;
     };
-    /** Syncs the end of the file from `from_bytes` on. If something before it isn't synced, a power failure may still lose both. */
-    const syncFrom = async (from_bytes: number) => {
+    /** Syncs the end of the file from `fromBytes` on. If something before it isn't synced, a power failure may still lose both. */
+    const syncFrom = async (fromBytes: number) => {
       const upTo = file.length;
       const synced = ioDelay(SYNC_MS).then(() => {
         if (this.broken) throw new Error("EIO: i/o error, fdatasync");
-        if (from_bytes <= file.durable_bytes) file.durable_bytes = Math.max(file.durable_bytes, upTo);
+        if (fromBytes <= file.durableBytes) file.durableBytes = Math.max(file.durableBytes, upTo);
       });
       if (!this.fakeSync) return synced;
       synced.catch(() => {});
     };
     return {
       append,
-      appendSynced: async (data, zeros_bytes) => {
-        const from_bytes = file.length;
-        await append(data, zeros_bytes);
-        await syncFrom(from_bytes);
+      appendSynced: async (data, zerosBytes) => {
+        const fromBytes = file.length;
+        await append(data, zerosBytes);
+        await syncFrom(fromBytes);
       },
       sync: () => syncFrom(0),
       close: async () => {
@@ -202,4 +202,4 @@ function copyOf(data: Uint8Array): Buffer {
   return copy;
 }
 
-const fileOf = (data: Buffer): File => ({ chunks: [copyOf(data)], length: data.length, durable_bytes: data.length });
+const fileOf = (data: Buffer): File => ({ chunks: [copyOf(data)], length: data.length, durableBytes: data.length });

@@ -16,15 +16,15 @@ async function killLeader(seed: number, fastFailover: boolean) {
   const options = { initialCluster, state: "new", rules: {}, injectBug() {}, onViolation: assert.fail, fastFailover } as const;
   const members = NAMES.map((name) => new SimMember(simulator, network, { ...options, name }));
   const leader = () => members.find((member) => member.running?.replica.isLeader);
-  const elapsed_ms = async (since_ms: number, isDone: () => unknown) => {
-    while (!isDone() && simulator.now_ms - since_ms < 20_000) await simulator.run(STEP_MS, () => {});
-    return simulator.now_ms - since_ms;
+  const elapsedMs = async (sinceMs: number, isDone: () => unknown) => {
+    while (!isDone() && simulator.nowMs - sinceMs < 20_000) await simulator.run(STEP_MS, () => {});
+    return simulator.nowMs - sinceMs;
   };
   for (const member of members) member.start();
-  const firstElection_ms = await elapsed_ms(0, leader);
+  const firstElectionMs = await elapsedMs(0, leader);
   await simulator.run(2000, () => {});
   leader()?.stop("killed", false);
-  const killed_ms = simulator.now_ms;
+  const killedMs = simulator.nowMs;
   // By now the followers know that the connection is broken.
   await simulator.run(STEP_MS, () => {});
   let write: string | undefined;
@@ -34,19 +34,19 @@ async function killLeader(seed: number, fastFailover: boolean) {
     ?.running?.replica.propose("put", put, undefined, (result) => {
       write = result instanceof Error ? result.message : "ok";
     });
-  const election_ms = await elapsed_ms(killed_ms, leader);
-  const write_ms = await elapsed_ms(killed_ms, () => write);
-  return { firstElection_ms, election_ms, write_ms, write };
+  const electionMs = await elapsedMs(killedMs, leader);
+  const writeMs = await elapsedMs(killedMs, () => write);
+  return { firstElectionMs, electionMs, writeMs, write };
 }
 
 test("by default, followers wait for the election timeout, and a write to the dead leader times out, as in etcd", async () => {
   for (const seed of SEEDS) {
     const result = await killLeader(seed, false);
     const context = `seed ${seed}: ${JSON.stringify(result)}`;
-    assert.ok(result.firstElection_ms < 800, context);
+    assert.ok(result.firstElectionMs < 800, context);
     // The timeout counts from the last heartbeat, and a split vote repeats it.
-    assert.ok(result.election_ms >= 800 && result.election_ms < 4500, context);
-    assert.ok(result.write_ms >= REQUEST_TIMEOUT_MS, context);
+    assert.ok(result.electionMs >= 800 && result.electionMs < 4500, context);
+    assert.ok(result.writeMs >= REQUEST_TIMEOUT_MS, context);
     assert.equal(result.write, "etcdserver: request timed out, possibly due to previous leader failure", context);
   }
 });
@@ -54,6 +54,6 @@ test("by default, followers wait for the election timeout, and a write to the de
 test("with the shortcuts, a new leader is elected at once, and the write succeeds", async () => {
   for (const seed of SEEDS) {
     const result = await killLeader(seed, true);
-    assert.ok(result.write === "ok" && result.write_ms < 500, `seed ${seed}: ${JSON.stringify(result)}`);
+    assert.ok(result.write === "ok" && result.writeMs < 500, `seed ${seed}: ${JSON.stringify(result)}`);
   }
 });

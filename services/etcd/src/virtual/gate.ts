@@ -46,16 +46,16 @@ export class Gate {
   get timeline(): Timeline {
     const { simulator } = this;
     return {
-      epoch_ms: simulator.epoch_ms,
-      get now_ms() {
-        return simulator.now_ms;
+      epochMs: simulator.epochMs,
+      get nowMs() {
+        return simulator.nowMs;
       },
-      after: (delay_ms, fn) => {
+      after: (delayMs, fn) => {
         let canceled = false;
         const due = () => {
           if (!canceled) fn();
         };
-        const timer = simulator.after(delay_ms, () => (this.state.kind === "paused" ? this.state.timers.push(due) : this.enter(due)));
+        const timer = simulator.after(delayMs, () => (this.state.kind === "paused" ? this.state.timers.push(due) : this.enter(due)));
         return {
           cancel: () => {
             canceled = true;

@@ -4,7 +4,7 @@ import type { RawNode, Rules } from "@flotilla/raft";
 import type { Dial } from "@flotilla/rpc";
 import { prepareStart } from "../bootstrap.ts";
 import { configOf } from "../config.ts";
-import { createMember, type Member, minLeaseTtl_s } from "../member.ts";
+import { createMember, type Member, minLeaseTtlSeconds } from "../member.ts";
 import { type EtcdConfig, FLAGS } from "../options.ts";
 import { type Enter, runInline, SimConnection } from "./connection.ts";
 import { SimDisk } from "./disk.ts";
@@ -15,12 +15,12 @@ import { SimTransport } from "./transport.ts";
 
 export interface Limits {
   readonly snapshotCount: number;
-  readonly logEntries_max: number;
-  readonly segment_bytes_max: number;
+  readonly maxLogEntries: number;
+  readonly maxSegmentBytes: number;
 }
 
 /** These limits are small, so that a run of a few seconds includes full segments, snapshots and truncated logs. */
-const SMALL: Limits = { snapshotCount: 60, logEntries_max: 16, segment_bytes_max: 8 << 10 };
+const SMALL: Limits = { snapshotCount: 60, maxLogEntries: 16, maxSegmentBytes: 8 << 10 };
 
 /** The interval of watch progress notifications. */
 const PROGRESS_MS = 700;
@@ -128,15 +128,15 @@ export class SimMember {
 
   /**
    * Pauses the process, as SIGSTOP does. Its connections stay open, and everything that arrives has to wait.
-   * @param duration_ms none: until `resume`
+   * @param durationMs none: until `resume`
    */
-  pause(duration_ms?: number): void {
+  pause(durationMs?: number): void {
     const { state } = this;
     if (state.kind !== "up") return;
-    this.simulator.note(this.name, duration_ms === undefined ? "is paused" : `is paused for ${Math.round(duration_ms)} ms`);
+    this.simulator.note(this.name, durationMs === undefined ? "is paused" : `is paused for ${Math.round(durationMs)} ms`);
     state.gate.pause();
-    if (duration_ms === undefined) return;
-    this.simulator.after(duration_ms, () => {
+    if (durationMs === undefined) return;
+    this.simulator.after(durationMs, () => {
       if (state.gate.kind === "paused") this.simulator.note(this.name, "resumes");
       state.gate.resume();
     });
@@ -147,15 +147,15 @@ export class SimMember {
   }
 
   /** Simulates CPU starvation: each event loop iteration takes this long, so that timers fire late and messages queue up. */
-  beBusy(turn_ms: number, duration_ms: number): void {
+  beBusy(turnMs: number, durationMs: number): void {
     const { state, simulator } = this;
     if (state.kind !== "up") return;
-    simulator.note(this.name, `needs ${Math.round(turn_ms)} ms for each turn for ${Math.round(duration_ms)} ms`);
-    const end_ms = simulator.now_ms + duration_ms;
+    simulator.note(this.name, `needs ${Math.round(turnMs)} ms for each turn for ${Math.round(durationMs)} ms`);
+    const endMs = simulator.nowMs + durationMs;
     const turn = () => {
-      if (state.gate.kind !== "running" || simulator.now_ms >= end_ms) return;
+      if (state.gate.kind !== "running" || simulator.nowMs >= endMs) return;
       state.gate.pause();
-      simulator.after(turn_ms, () => {
+      simulator.after(turnMs, () => {
         state.gate.resume();
         // By then, all queued events have been handled.
         simulator.after(TURN_MS, turn);
@@ -209,9 +209,9 @@ export class SimMember {
         peerTls: () => undefined,
         onDiskFailure,
         dial: this.dial(gate.enter),
-        segment_bytes_max: this.limits.segment_bytes_max,
+        maxSegmentBytes: this.limits.maxSegmentBytes,
       },
-      minLeaseTtl_s(config),
+      minLeaseTtlSeconds(config),
     );
     if (!alive()) return;
     const transport = new SimTransport(network, start, this.url, gate.enter);
@@ -234,7 +234,7 @@ export class SimMember {
         receive: (_from, messages, step) => step(messages),
         acceptsFrom: () => true,
         leaderChanged: (leader) => simulator.note(this.name, `follows ${this.nameOf(leader)} in term ${member.replica.node.term}`),
-        tuning: { rules: options.rules, logEntries_max: this.limits.logEntries_max },
+        tuning: { rules: options.rules, maxLogEntries: this.limits.maxLogEntries },
       },
       config,
       start,

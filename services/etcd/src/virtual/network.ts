@@ -8,10 +8,10 @@ export interface NetworkFaults {
   /** The probabilities that a message is lost or duplicated, from 0 to 1. */
   readonly loss: number;
   readonly duplication: number;
-  readonly delay_ms: readonly [number, number];
+  readonly delayMs: readonly [number, number];
 }
 
-export const QUIET: NetworkFaults = { loss: 0, duplication: 0, delay_ms: [0.1, 0.5] };
+export const QUIET: NetworkFaults = { loss: 0, duplication: 0, delayMs: [0.1, 0.5] };
 
 /** A running process, as the network sees it. */
 export interface Host {
@@ -136,15 +136,15 @@ export class SimNetwork {
     return this.cuts.has(`${from}>${to}`);
   }
 
-  delay_ms(): number {
-    return this.simulator.between(...this.faults.delay_ms);
+  delayMs(): number {
+    return this.simulator.between(...this.faults.delayMs);
   }
 
   /** Sends a message that may be lost, duplicated or reordered. */
   datagram(from: string, to: string, deliver: () => void): void {
     if (this.isCut(from, to) || this.simulator.chance(this.faults.loss)) return;
     const copies = this.simulator.chance(this.faults.duplication) ? 2 : 1;
-    for (let i = 0; i < copies; i++) this.simulator.after(this.delay_ms(), () => this.isCut(from, to) || deliver());
+    for (let i = 0; i < copies; i++) this.simulator.after(this.delayMs(), () => this.isCut(from, to) || deliver());
   }
 
   /**
@@ -154,11 +154,11 @@ export class SimNetwork {
   wire(from: string, to: string, onBroken: () => void, caller = runInline, callee = runInline): Wire {
     let broken = false;
     const direction = (a: string, b: string, enter: Enter) => {
-      let free_us = 0;
+      let freeUs = 0;
       let stuck = false;
       return (deliver: () => void) => {
-        free_us = Math.max(free_us, this.simulator.now_us + this.delay_ms() * 1000);
-        this.simulator.after((free_us - this.simulator.now_us) / 1000, () => {
+        freeUs = Math.max(freeUs, this.simulator.nowUs + this.delayMs() * 1000);
+        this.simulator.after((freeUs - this.simulator.nowUs) / 1000, () => {
           if (broken || stuck) return;
           if (!this.isCut(a, b)) return enter(deliver);
           stuck = true;

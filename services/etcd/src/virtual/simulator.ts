@@ -3,7 +3,7 @@ import { type Clock, type Random, seededRandom, type Timer } from "@flotilla/bas
 const EPOCH_MS = Date.UTC(2025, 0, 1);
 
 interface Event {
-  readonly at_us: number;
+  readonly atUs: number;
   readonly order: number;
   run: (() => void) | undefined;
 }
@@ -28,7 +28,7 @@ const TAIL_LINES = 60;
  */
 export class Simulator {
   readonly random: Random;
-  now_us = 0;
+  nowUs = 0;
   private order = 0;
   private readonly heap: Event[] = [];
   private readonly trace: string[] = [];
@@ -37,17 +37,17 @@ export class Simulator {
   private readonly print: ((line: string) => void) | undefined;
   private readonly flushMicrotasks: FlushMicrotasks;
   /** The Unix time at which virtual time begins. */
-  readonly epoch_ms: number;
+  readonly epochMs: number;
 
-  constructor(seed: number, print?: (line: string) => void, flushMicrotasks = flushSomeMicrotasks, epoch_ms = EPOCH_MS) {
+  constructor(seed: number, print?: (line: string) => void, flushMicrotasks = flushSomeMicrotasks, epochMs = EPOCH_MS) {
     this.random = seededRandom(seed);
     this.print = print;
     this.flushMicrotasks = flushMicrotasks;
-    this.epoch_ms = epoch_ms;
+    this.epochMs = epochMs;
   }
 
-  get now_ms(): number {
-    return this.now_us / 1000;
+  get nowMs(): number {
+    return this.nowUs / 1000;
   }
 
   chance(probability: number): boolean {
@@ -63,8 +63,8 @@ export class Simulator {
     return list[Math.floor(this.random.next() * list.length)]!;
   }
 
-  after(delay_ms: number, run: () => void): Timer {
-    const event: Event = { at_us: this.now_us + Math.max(0, Math.round(delay_ms * 1000)), order: this.order++, run };
+  after(delayMs: number, run: () => void): Timer {
+    const event: Event = { atUs: this.nowUs + Math.max(0, Math.round(delayMs * 1000)), order: this.order++, run };
     this.push(event);
     return {
       cancel: () => {
@@ -74,13 +74,13 @@ export class Simulator {
   }
 
   /** Resolves after this much virtual time. */
-  sleep(delay_ms: number): Promise<void> {
-    return new Promise((resolve) => void this.after(delay_ms, resolve));
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => void this.after(delayMs, resolve));
   }
 
   /** Adds a line to the trace. */
   note(actor: string, what: string): void {
-    const line = `${(this.now_us / 1000).toFixed(3).padStart(10)} ${actor.padEnd(4)} ${what}`;
+    const line = `${(this.nowUs / 1000).toFixed(3).padStart(10)} ${actor.padEnd(4)} ${what}`;
     this.digest[0] = mixHash(this.digest[0], line, 2654435761);
     this.digest[1] = mixHash(this.digest[1], line, 1597334677);
     this.trace.push(line);
@@ -99,20 +99,20 @@ export class Simulator {
   }
 
   /** Lets this much virtual time pass. `after` is called after every event. */
-  async run(duration_ms: number, after: () => void): Promise<void> {
-    const end_us = this.now_us + duration_ms * 1000;
+  async run(durationMs: number, after: () => void): Promise<void> {
+    const endUs = this.nowUs + durationMs * 1000;
     await this.flushMicrotasks();
-    for (let next = this.heap[0], n = 1; next && next.at_us <= end_us; next = this.heap[0], n++) {
+    for (let next = this.heap[0], n = 1; next && next.atUs <= endUs; next = this.heap[0], n++) {
       this.pop();
       if (!next.run) continue;
-      this.now_us = next.at_us;
+      this.nowUs = next.atUs;
       next.run();
       await this.flushMicrotasks();
       // Lets real timers run from time to time, such as those of the test runner.
       if (n % 4096 === 0) await new Promise<void>((resolve) => void setImmediate(resolve));
       after();
     }
-    this.now_us = end_us;
+    this.nowUs = endUs;
   }
 
   private push(event: Event): void {
@@ -152,71 +152,71 @@ function mixHash(hash: number, text: string, factor: number): number {
   return (h ^ (h >>> 15)) >>> 0;
 }
 
-const before = (a: Event, b: Event) => a.at_us < b.at_us || (a.at_us === b.at_us && a.order < b.order);
+const before = (a: Event, b: Event) => a.atUs < b.atUs || (a.atUs === b.atUs && a.order < b.order);
 
 /** The drift and skew of a node's clock, relative to virtual time. */
 export interface ClockFault {
   /** How many seconds the clock advances per second of virtual time. */
   readonly rate: number;
   /** How far the wall clock is ahead, in milliseconds. */
-  readonly offset_ms: number;
+  readonly offsetMs: number;
 }
 
 /** Node's timers wait at least a millisecond. Without this, a component that waits for a tiny remainder would spin forever. */
-const TIMER_MS_MIN = 1;
+const MIN_TIMER_MS = 1;
 
 /** The timer of a process that has exited. */
 const NEVER: Timer = { cancel() {} };
 
 /** A clock's source of time and timers. */
-export type Timeline = Pick<Simulator, "now_ms" | "after" | "epoch_ms">;
+export type Timeline = Pick<Simulator, "nowMs" | "after" | "epochMs">;
 
 /** The clock of one process. It may run fast or slow, and its wall clock may jump. Its timers are canceled when the process exits. */
 export class SimulatorClock implements Clock {
   readonly isSimulated = true;
   private readonly simulator: Timeline;
   private readonly timers = new Set<Timer>();
-  private fault: ClockFault = { rate: 1, offset_ms: 0 };
+  private fault: ClockFault = { rate: 1, offsetMs: 0 };
   /** The time at which the current rate began, in the time of this clock and in virtual time. */
-  private base_ms: number;
-  private baseSimulated_ms: number;
+  private baseMs: number;
+  private baseSimulatedMs: number;
   private hasStopped = false;
 
   constructor(simulator: Timeline) {
     this.simulator = simulator;
-    this.base_ms = this.baseSimulated_ms = simulator.now_ms;
+    this.baseMs = this.baseSimulatedMs = simulator.nowMs;
   }
 
   now(): number {
-    return Math.floor(this.simulator.epoch_ms + this.fault.offset_ms + this.monotonic());
+    return Math.floor(this.simulator.epochMs + this.fault.offsetMs + this.monotonic());
   }
 
   monotonic(): number {
-    return this.base_ms + (this.simulator.now_ms - this.baseSimulated_ms) * this.fault.rate;
+    return this.baseMs + (this.simulator.nowMs - this.baseSimulatedMs) * this.fault.rate;
   }
 
   drift(fault: ClockFault): void {
-    this.base_ms = this.monotonic();
-    this.baseSimulated_ms = this.simulator.now_ms;
+    this.baseMs = this.monotonic();
+    this.baseSimulatedMs = this.simulator.nowMs;
     this.fault = fault;
   }
 
-  setTimeout(fn: () => void, delay_ms: number): Timer {
+  setTimeout(fn: () => void, delayMs: number): Timer {
     if (this.hasStopped) return NEVER;
-    const timer = this.simulator.after(Math.max(TIMER_MS_MIN, delay_ms) / this.fault.rate, () => {
+    const timer = this.simulator.after(Math.max(MIN_TIMER_MS, delayMs) / this.fault.rate, () => {
       this.timers.delete(timer);
       fn();
     });
     return this.track(timer);
   }
 
-  setInterval(fn: () => void, period_ms: number): Timer {
+  setInterval(fn: () => void, periodMs: number): Timer {
     let timer: Timer;
     const schedule = () => {
       timer = this.setTimeout(() => {
         schedule();
         fn();
-      }, period_ms);
+      }, periodMs);
     };
     schedule();
     return { cancel: () => timer.cancel() };

@@ -117,9 +117,9 @@ export class SimTransport implements PeerTransport {
     this.each(url, (id, link) => {
       // After a process has exited, the next connection attempt is refused, which shows its peers that it is down.
       const cut = this.network.isCut(url, this.url) || this.network.isCut(this.url, url);
-      const delay_ms = silently || cut ? HALF_OPEN_TIMEOUT_MS : this.network.simulator.between(...CLOSE_DELAY_MS);
+      const delayMs = silently || cut ? HALF_OPEN_TIMEOUT_MS : this.network.simulator.between(...CLOSE_DELAY_MS);
       const { connection } = link;
-      this.network.simulator.after(delay_ms, () => {
+      this.network.simulator.after(delayMs, () => {
         this.broken(id, link, connection);
         const refused = !silently && !cut && !this.network.host(url) && link.state === "connecting";
         if (refused) this.enter(() => this.events.down(id, true));

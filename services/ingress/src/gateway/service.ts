@@ -6,14 +6,14 @@ import type { Gateway } from "./types.ts";
 export const GATEWAY_ANNOTATION = "flotilla.dev/gateway";
 /** First container port allocated to Gateways. Each needs its own, since several may have a listener on port 80. */
 const FIRST_POD_PORT = 20_000;
-const NAME_MAX = 63;
+const MAX_NAME = 63;
 
 /** The name of the service through which clients reach a Gateway. It is in the proxy's namespace. */
 export function serviceName({ metadata }: Gateway): string {
   const name = `gateway-${metadata.namespace}-${metadata.name}`.replaceAll(".", "-");
-  if (name.length <= NAME_MAX && !metadata.name?.includes(".")) return name;
+  if (name.length <= MAX_NAME && !metadata.name?.includes(".")) return name;
   const hash = createHash("sha256").update(`${metadata.namespace}/${metadata.name}`).digest("hex").slice(0, 10);
-  return `${name.slice(0, NAME_MAX - hash.length - 1)}-${hash}`;
+  return `${name.slice(0, MAX_NAME - hash.length - 1)}-${hash}`;
 }
 
 /** Returns the container port for a Gateway port, which is its Service's targetPort. */

@@ -12,10 +12,10 @@ export function mergeConditions(
   old: readonly Condition[] | undefined,
   desiredList: readonly DesiredCondition[],
   generation: Int64 | undefined,
-  now_ms: number,
+  nowMs: number,
 ): Condition[] {
   return desiredList.reduce<Observed[]>(
-    (conditions, one) => replaceCondition<Observed>(conditions, { ...one, observedGeneration: generation }, now_ms),
+    (conditions, one) => replaceCondition<Observed>(conditions, { ...one, observedGeneration: generation }, nowMs),
     [...(old ?? [])],
   );
 }
@@ -24,7 +24,7 @@ export function gatewayStatus(
   gateway: Gateway,
   desired: DesiredGatewayStatus,
   addresses: readonly Address[],
-  now_ms: number,
+  nowMs: number,
 ): NonNullable<Gateway["status"]> {
   const { generation } = gateway.metadata;
   const { rejected, listeners } = desired;
@@ -38,22 +38,22 @@ export function gatewayStatus(
   ];
   return {
     addresses: addresses.map(({ ip, hostname }) => (ip ? { type: "IPAddress", value: ip } : { type: "Hostname", value: hostname! })),
-    conditions: mergeConditions(gateway.status?.conditions, managedConditions, generation, now_ms),
+    conditions: mergeConditions(gateway.status?.conditions, managedConditions, generation, nowMs),
     listeners: listeners.map((listener) => {
       const old = gateway.status?.listeners?.find(({ name }) => name === listener.name);
-      return { ...listener, conditions: mergeConditions(old?.conditions, listener.conditions, generation, now_ms) };
+      return { ...listener, conditions: mergeConditions(old?.conditions, listener.conditions, generation, nowMs) };
     }),
   };
 }
 
 /** Replaces this controller's entries in a route's status, and keeps those of other controllers. */
-export function routeStatus(route: AnyRoute, desiredList: readonly DesiredParentStatus[], now_ms: number): { parents: ParentStatus[] } {
+export function routeStatus(route: AnyRoute, desiredList: readonly DesiredParentStatus[], nowMs: number): { parents: ParentStatus[] } {
   const before = route.status?.parents ?? [];
   const key = ({ parentRef: { group, kind, namespace, name, sectionName, port } }: Pick<ParentStatus, "parentRef">) =>
     [group, kind, namespace, name, sectionName, port].join(" ");
   const managedConditions = desiredList.map((desired) => {
     const old = before.find((one) => one.controllerName === BUILTIN_GATEWAY_CONTROLLER && key(one) === key(desired));
-    return { ...desired, conditions: mergeConditions(old?.conditions, desired.conditions, route.metadata.generation, now_ms) };
+    return { ...desired, conditions: mergeConditions(old?.conditions, desired.conditions, route.metadata.generation, nowMs) };
   });
   return { parents: [...before.filter(({ controllerName }) => controllerName !== BUILTIN_GATEWAY_CONTROLLER), ...managedConditions] };
 }

@@ -92,8 +92,8 @@ const READERS: Record<string, Reader> = {
   "limit-whitelist": networks((s, value) => void (s.rate.exempt = value)),
   "limit-allowlist": networks((s, value) => void (s.rate.exempt = value)),
   "limit-burst-multiplier": number((s, value) => void (s.rate.burst = value)),
-  "limit-rate": number((s, value) => void (s.bandwidth.perSecond_bytes = value * 1024)),
-  "limit-rate-after": number((s, value) => void (s.bandwidth.after_bytes = value * 1024)),
+  "limit-rate": number((s, value) => void (s.bandwidth.perSecondBytes = value * 1024)),
+  "limit-rate-after": number((s, value) => void (s.bandwidth.afterBytes = value * 1024)),
   "default-backend": (s, value) => void (s.defaultBackend = value),
   "custom-http-errors": (s, value) => {
     const codes = list(value);
@@ -126,7 +126,7 @@ const READERS: Record<string, Reader> = {
   "cors-allow-headers": (s, value) => void (s.cors.headers = value),
   "cors-expose-headers": (s, value) => void (s.cors.expose = value),
   "cors-allow-credentials": bool((s, value) => void (s.cors.credentials = value)),
-  "cors-max-age": number((s, value) => void (s.cors.maxAge_seconds = value)),
+  "cors-max-age": number((s, value) => void (s.cors.maxAgeSeconds = value)),
   affinity: (s, value) => {
     if (value !== "cookie") throw new Error('must be "cookie"');
     s.affinity = true;
@@ -148,9 +148,9 @@ const READERS: Record<string, Reader> = {
   "canary-by-cookie": (s, value) => void (s.canary.cookie = value),
   "canary-weight": number((s, value) => void (s.canary.weight = value)),
   "canary-weight-total": number((s, value) => void (s.canary.total = value)),
-  "proxy-body-size": (s, value) => void (s.limits.body_bytes = sizeOf(value)),
-  "proxy-connect-timeout": number((s, value) => void (s.limits.connect_ms = value * 1000)),
-  "proxy-read-timeout": number((s, value) => void (s.limits.read_ms = value * 1000)),
+  "proxy-body-size": (s, value) => void (s.limits.bodyBytes = sizeOf(value)),
+  "proxy-connect-timeout": number((s, value) => void (s.limits.connectMs = value * 1000)),
+  "proxy-read-timeout": number((s, value) => void (s.limits.readMs = value * 1000)),
   "proxy-send-timeout": number(() => {}), // the read timeout also covers a pod that stops reading the request body
   "enable-access-log": bool((s, value) => void (s.logged = value)),
 };

@@ -183,7 +183,7 @@ class RuleBuilder {
       requestHeaders: forwardedPrefix ? { set: [["X-Forwarded-Prefix", forwardedPrefix]] } : undefined,
       rewrite: { host: upstreamHost, path: rewriteTarget === undefined ? undefined : { kind: "template", value: rewriteTarget } },
       affinity: affinityOf(settings),
-      bandwidth: settings.bandwidth.perSecond_bytes > 0 ? settings.bandwidth : undefined,
+      bandwidth: settings.bandwidth.perSecondBytes > 0 ? settings.bandwidth : undefined,
       noTargetCode: 503,
       limits: settings.limits,
     };

@@ -18,7 +18,7 @@ export interface Settings {
   deny?: string[];
   /** Per-client limits: requests per second, requests per minute, and concurrent requests. */
   rate: { second?: number; minute?: number; open?: number; burst: number; exempt?: string[] };
-  bandwidth: { perSecond_bytes: number; after_bytes: number };
+  bandwidth: { perSecondBytes: number; afterBytes: number };
   /** The Service that handles requests when there are no endpoints, and replaces responses with one of `errorCodes`. */
   defaultBackend?: string;
   errorCodes: number[];
@@ -42,7 +42,7 @@ export const defaultSettings = (): Settings => ({
   forceSslRedirect: false,
   protocol: "http",
   rate: { burst: 5 },
-  bandwidth: { perSecond_bytes: 0, after_bytes: 0 },
+  bandwidth: { perSecondBytes: 0, afterBytes: 0 },
   errorCodes: [],
   auth: { isMap: false, realm: "" },
   cors: {
@@ -51,11 +51,11 @@ export const defaultSettings = (): Settings => ({
     methods: "GET, PUT, POST, DELETE, PATCH, OPTIONS",
     headers: "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization",
     credentials: true,
-    maxAge_seconds: 1_728_000,
+    maxAgeSeconds: 1_728_000,
   },
   cookie: { name: "INGRESSCOOKIE", path: "/", secure: false },
   canary: { enabled: false, weight: 0, total: 100 },
-  limits: { body_bytes: 1 << 20, connect_ms: 5_000, read_ms: 60_000 },
+  limits: { bodyBytes: 1 << 20, connectMs: 5_000, readMs: 60_000 },
   logged: true,
 });
 

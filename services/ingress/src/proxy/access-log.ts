@@ -4,18 +4,18 @@ import { headerOf } from "./call.ts";
 /** The result of a request, for the access log. */
 export interface Outcome {
   code: number;
-  sent_bytes: number;
-  took_ms: number;
-  now_ms: number;
+  sentBytes: number;
+  tookMs: number;
+  nowMs: number;
   /** The pod that responded, if any. */
-  pod?: { service: string; port: number; address: string; took_ms: number; code: number };
+  pod?: { service: string; port: number; address: string; tookMs: number; code: number };
 }
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /** "19/Dec/2026:22:15:00 +0000" */
-function logTime(now_ms: number): string {
-  const [date, time] = new Date(now_ms).toISOString().split(/[T.]/) as [string, string];
+function logTime(nowMs: number): string {
+  const [date, time] = new Date(nowMs).toISOString().split(/[T.]/) as [string, string];
   const [year, month, day] = date.split("-");
   return `${day}/${MONTHS[Number(month) - 1]}/${year}:${time} +0000`;
 }
@@ -32,10 +32,10 @@ export function logLine(call: Call, outcome: Outcome): string {
   const requestLine = safe(`${request.method} ${call.url.path}${call.url.search} HTTP/${request.httpVersion}`);
   const field = (name: string) => safe(headerOf(request, name) ?? "-");
   return [
-    `${call.client} - ${safe(call.user ?? "-")} [${logTime(outcome.now_ms)}] "${requestLine}" ${outcome.code} ${outcome.sent_bytes}`,
-    `"${field("referer")}" "${field("user-agent")}" ${headerOf(request, "content-length") ?? 0} ${seconds(outcome.took_ms)}`,
+    `${call.client} - ${safe(call.user ?? "-")} [${logTime(outcome.nowMs)}] "${requestLine}" ${outcome.code} ${outcome.sentBytes}`,
+    `"${field("referer")}" "${field("user-agent")}" ${headerOf(request, "content-length") ?? 0} ${seconds(outcome.tookMs)}`,
     `[${pod ? `${pod.service.replace("/", "-")}-${pod.port}` : ""}] []`,
-    pod ? `${pod.address} ${outcome.sent_bytes} ${seconds(pod.took_ms)} ${pod.code}` : "- - - -",
+    pod ? `${pod.address} ${outcome.sentBytes} ${seconds(pod.tookMs)} ${pod.code}` : "- - - -",
     call.id,
   ].join(" ");
 }

@@ -48,8 +48,8 @@ export class Balancer {
   }
 
   private pruneUnhealthy(): void {
-    const now_ms = this.clock.monotonic();
-    for (const [address, until_ms] of this.unhealthy) if (until_ms <= now_ms) this.unhealthy.delete(address);
+    const nowMs = this.clock.monotonic();
+    for (const [address, untilMs] of this.unhealthy) if (untilMs <= nowMs) this.unhealthy.delete(address);
   }
 }
 

@@ -21,7 +21,7 @@ export function handleCors(call: Call): LocalResponse | undefined {
     call.extraHeaders.push("Access-Control-Allow-Methods", expandWildcard(cors.methods, "access-control-request-method"));
     const headers = expandWildcard(cors.headers, "access-control-request-headers");
     if (headers) call.extraHeaders.push("Access-Control-Allow-Headers", headers);
-    call.extraHeaders.push("Access-Control-Max-Age", String(cors.maxAge_seconds));
+    call.extraHeaders.push("Access-Control-Max-Age", String(cors.maxAgeSeconds));
   }
   return { code: 204 };
 }

@@ -22,7 +22,7 @@ export interface Forwarded {
   inbound: Inbound;
   target: Target;
   address: string;
-  took_ms: number;
+  tookMs: number;
 }
 
 type Message = Pick<Outbound, "method" | "path" | "headers" | "body" | "upgrade">;
@@ -55,11 +55,9 @@ export class Forwarder {
     const backend = this.withPods(chooseBackend(call, this.deps.random), call);
     if (!backend?.target) return { code: rule.noTargetCode };
     const length = Number(request.headers["content-length"] ?? 0);
-    if (limits.body_bytes > 0 && length > limits.body_bytes) return TOO_LARGE;
+    if (limits.bodyBytes > 0 && length > limits.bodyBytes) return TOO_LARGE;
     const limited =
-      hasBody(request) && limits.body_bytes > 0 && length === 0
-        ? new BodyLimit(limits.body_bytes, () => abortController.abort())
-        : undefined;
+      hasBody(request) && limits.bodyBytes > 0 && length === 0 ? new BodyLimit(limits.bodyBytes, () => abortController.abort()) : undefined;
     const message = {
       method: request.method ?? "GET",
       path: rewritePath(rule.rewrite, call.url, call.path, call.match),
@@ -108,13 +106,13 @@ export class Forwarder {
     const addresses = balancer.order(target, cookie ? (address) => stickyValue(address) === cookie : undefined);
     if (addresses.length === 0) return { code: 503 };
 
-    const overall = new Deadline(clock, limits.request_ms, abortController.signal);
-    const common = { ...message, protocol: target.protocol, connect_ms: limits.connect_ms, read_ms: limits.read_ms };
+    const overall = new Deadline(clock, limits.requestMs, abortController.signal);
+    const common = { ...message, protocol: target.protocol, connectMs: limits.connectMs, readMs: limits.readMs };
     this.mirror(call, common);
-    const start_ms = clock.monotonic();
+    const startMs = clock.monotonic();
     let response: LocalResponse = { code: 502 };
     for (const address of addresses.slice(0, TRIES)) {
-      const attempt = new Deadline(clock, limits.attempt_ms, overall.signal);
+      const attempt = new Deadline(clock, limits.attemptMs, overall.signal);
       const end = () => {
         attempt.cancel();
         overall.cancel();
@@ -126,7 +124,7 @@ export class Forwarder {
         const sticky = affinity && stickyCookie(affinity, call, address);
         if (sticky) call.extraHeaders.push("Set-Cookie", sticky);
         call.backendHeaders = backend.responseHeaders;
-        return { inbound, target, address, took_ms: clock.monotonic() - start_ms };
+        return { inbound, target, address, tookMs: clock.monotonic() - startMs };
       } catch (error) {
         attempt.cancel();
         if (!(error instanceof AttemptError)) throw error;
@@ -183,17 +181,17 @@ function copyOf(body: Readable): PassThrough {
 /** Streams a body of unknown length, and fails once it exceeds the limit. */
 class BodyLimit extends Transform {
   exceeded = false;
-  private left_bytes: number;
+  private leftBytes: number;
 
-  constructor(limit_bytes: number, onExceeded: () => void) {
+  constructor(limitBytes: number, onExceeded: () => void) {
     super();
-    this.left_bytes = limit_bytes;
+    this.leftBytes = limitBytes;
     this.on("error", onExceeded);
   }
 
   override _transform(chunk: Buffer, _encoding: string, done: (error?: Error, chunk?: Buffer) => void): void {
-    this.left_bytes -= chunk.length;
-    this.exceeded = this.left_bytes < 0;
+    this.leftBytes -= chunk.length;
+    this.exceeded = this.leftBytes < 0;
     if (this.exceeded) done(new Error("the body is too large"));
     else done(undefined, chunk);
   }
@@ -204,15 +202,15 @@ class Deadline {
   readonly signal: AbortSignal;
   readonly cancel: () => void;
 
-  constructor(clock: Clock, limit_ms: number | undefined, parent: AbortSignal) {
-    if (limit_ms === undefined) {
+  constructor(clock: Clock, limitMs: number | undefined, parent: AbortSignal) {
+    if (limitMs === undefined) {
       this.signal = parent;
       this.cancel = () => {};
       return;
     }
     const controller = new AbortController();
     const abort = () => controller.abort();
-    const timer = clock.setTimeout(abort, limit_ms);
+    const timer = clock.setTimeout(abort, limitMs);
     parent.addEventListener("abort", abort, { once: true });
     this.signal = controller.signal;
     this.cancel = () => {

@@ -20,7 +20,7 @@ export interface HandlerDeps {
   forwarder: Forwarder;
   /** Writes one access log line. */
   accessLog(line: string): void;
-  recordRequest(owner: string, code: number, took_ms: number): void;
+  recordRequest(owner: string, code: number, tookMs: number): void;
 }
 
 export interface HandlerConfig {
@@ -37,7 +37,7 @@ export interface Upgrade {
 
 export type Handler = (entry: Entry, request: Request, response: Response, upgrade?: Upgrade) => Promise<void>;
 
-const NO_LIMITS = { body_bytes: 0, connect_ms: 0, read_ms: 0 };
+const NO_LIMITS = { bodyBytes: 0, connectMs: 0, readMs: 0 };
 
 /** Creates the request handler for all ports. */
 export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler {
@@ -72,7 +72,7 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
   };
 
   return async (entry, request, response, upgrade) => {
-    const start_ms = clock.monotonic();
+    const startMs = clock.monotonic();
     const abortController = new AbortController();
     const call = createCall(entry, request, abortController.signal, random, config);
     response.on("close", () => abortController.abort());
@@ -83,19 +83,19 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
         log.error("request failed", { error, owner: call.rule.owner });
         return { code: 500 };
       });
-    const outcome: Outcome = { code: 0, sent_bytes: 0, took_ms: 0, now_ms: 0 };
+    const outcome: Outcome = { code: 0, sentBytes: 0, tookMs: 0, nowMs: 0 };
     if ("inbound" in result) {
-      const { inbound, target, address, took_ms } = result;
+      const { inbound, target, address, tookMs } = result;
       outcome.code = inbound.code;
-      outcome.pod = { service: target.service, port: target.port, address, took_ms, code: inbound.code };
+      outcome.pod = { service: target.service, port: target.port, address, tookMs, code: inbound.code };
       await relay(call, result, response, upgrade, outcome, clock);
     } else {
       outcome.code = result.code;
-      outcome.sent_bytes = sendLocalResponse(call, result, response);
+      outcome.sentBytes = sendLocalResponse(call, result, response);
     }
-    outcome.took_ms = clock.monotonic() - start_ms;
-    outcome.now_ms = clock.now();
-    deps.recordRequest(call.rule.owner, outcome.code, outcome.took_ms);
+    outcome.tookMs = clock.monotonic() - startMs;
+    outcome.nowMs = clock.now();
+    deps.recordRequest(call.rule.owner, outcome.code, outcome.tookMs);
     if (call.rule.logged) deps.accessLog(logLine(call, outcome));
   };
 }
@@ -204,7 +204,7 @@ function relay(
     if (inbound.ended) return sendHead(response, inbound.code, headers, true);
     sendHead(response, inbound.code, headers, false);
     body.on("data", (chunk: Buffer) => {
-      outcome.sent_bytes += chunk.length;
+      outcome.sentBytes += chunk.length;
     });
     const sent = throttled ? body.pipe(throttled) : body;
     sent.on("end", () => {

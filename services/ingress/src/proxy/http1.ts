@@ -6,13 +6,13 @@ import { splitAddress } from "./balancer.ts";
 import { AttemptError, type Inbound, type Outbound, type Transport } from "./transport.ts";
 
 /** Idle connections to each pod that are kept for the next request, as many as ingress-nginx keeps in total. */
-const IDLE_MAX = 320;
+const MAX_IDLE = 320;
 /** Idle timeout. It is shorter than that of common servers, which could otherwise close a connection while a request is being sent. */
 const IDLE_MS = 4_000;
 
 /** Sends requests to pods by HTTP/1.1. */
 export function createHttp1(clock: Clock): Transport {
-  const options = { keepAlive: true, maxFreeSockets: IDLE_MAX, timeout: IDLE_MS, scheduling: "lifo" } as const;
+  const options = { keepAlive: true, maxFreeSockets: MAX_IDLE, timeout: IDLE_MS, scheduling: "lifo" } as const;
   const plain = new http.Agent(options);
   // Like nginx by default, don't verify pods' certificates, which are rarely signed by a public CA.
   const secure = new https.Agent({ ...options, rejectUnauthorized: false });
@@ -33,7 +33,7 @@ function start(
   resolve: (inbound: Inbound) => void,
   reject: (error: AttemptError) => void,
 ): void {
-  const { body, signal, upgrade, read_ms } = outbound;
+  const { body, signal, upgrade, readMs } = outbound;
   const { host, port } = splitAddress(outbound.address);
   const isTls = outbound.protocol === "https";
   const headers = upgrade ? [...outbound.headers, "Connection", "Upgrade", "Upgrade", upgrade] : outbound.headers;
@@ -59,16 +59,16 @@ function start(
       if (body) body.pipe(request);
     };
     const onTimeout = () => request.destroy(new AttemptError("connect timeout", { retryable: true, timedOut: true }));
-    const timer = socket.connecting ? clock.setTimeout(onTimeout, outbound.connect_ms) : undefined;
+    const timer = socket.connecting ? clock.setTimeout(onTimeout, outbound.connectMs) : undefined;
     if (!timer) return begin();
     socket.once(isTls ? "secureConnect" : "connect", begin);
     socket.once("close", () => timer.cancel());
   };
   request.on("socket", connect);
-  if (read_ms > 0) {
-    request.setTimeout(read_ms, () => {
+  if (readMs > 0) {
+    request.setTimeout(readMs, () => {
       if (received?.readableLength) return; // the client is slow, not the pod
-      request.destroy(new AttemptError(`no response within ${read_ms} ms`, { timedOut: true }));
+      request.destroy(new AttemptError(`no response within ${readMs} ms`, { timedOut: true }));
     });
   }
   request.on("response", (response) => {

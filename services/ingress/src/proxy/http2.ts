@@ -44,11 +44,11 @@ export function createHttp2(clock: Clock): Transport {
 }
 
 /** Resolves when the session can take requests. */
-function connected(session: http2.ClientHttp2Session, { connect_ms }: Outbound, clock: Clock): Promise<http2.ClientHttp2Session> {
+function connected(session: http2.ClientHttp2Session, { connectMs }: Outbound, clock: Clock): Promise<http2.ClientHttp2Session> {
   if (!session.connecting) return Promise.resolve(session);
   return new Promise((resolve, reject) => {
     const onTimeout = () => session.destroy(new AttemptError("connect timeout", { retryable: true, timedOut: true }));
-    const timer: Timer = clock.setTimeout(onTimeout, connect_ms);
+    const timer: Timer = clock.setTimeout(onTimeout, connectMs);
     const failed = (error?: Error) => {
       timer.cancel();
       reject(error instanceof AttemptError ? error : new AttemptError(error?.message ?? "connection closed", { retryable: true }));
@@ -69,7 +69,7 @@ function start(
   resolve: (inbound: Inbound) => void,
   reject: (error: AttemptError) => void,
 ): void {
-  const { body, signal, read_ms } = outbound;
+  const { body, signal, readMs } = outbound;
   const headers: http2.OutgoingHttpHeaders = {
     ":method": outbound.method,
     ":path": outbound.path,
@@ -89,8 +89,8 @@ function start(
   let responded = false;
   const abort = () => stream.close(NGHTTP2_CANCEL);
   signal.addEventListener("abort", abort, { once: true });
-  if (read_ms > 0) {
-    stream.setTimeout(read_ms, () => {
+  if (readMs > 0) {
+    stream.setTimeout(readMs, () => {
       if (stream.readableLength === 0) abort(); // otherwise the client is slow, not the pod
     });
   }

@@ -5,7 +5,7 @@ import { compare } from "bcryptjs";
 /** Number of verified passwords to cache, because a slow hash would otherwise be computed for each request. */
 const CACHE_SIZE = 1000;
 /** htpasswd accepts no longer ones. MD5-crypt hashes the whole password a few thousand times, for clients that aren't authenticated yet. */
-const PASSWORD_BYTES_MAX = 256;
+const MAX_PASSWORD_BYTES = 256;
 
 /** Checks the passwords of basic authentication against the hashes of an htpasswd file. */
 export class PasswordChecks {
@@ -20,7 +20,7 @@ export class PasswordChecks {
     const name = text.slice(0, Math.max(0, colon));
     const password = text.slice(colon + 1);
     const hash = users.get(name);
-    if (colon < 0 || hash === undefined || Buffer.byteLength(password) > PASSWORD_BYTES_MAX) return undefined;
+    if (colon < 0 || hash === undefined || Buffer.byteLength(password) > MAX_PASSWORD_BYTES) return undefined;
     const key = createHash("sha256").update(`${hash}\n${password}`).digest("base64");
     if (this.known.has(key)) return name;
     if (!(await matchesHash(password, hash))) return undefined;

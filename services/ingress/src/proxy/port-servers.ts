@@ -17,7 +17,7 @@ interface Listening {
 /** The first bytes of an HTTP/2 connection (RFC 9113, section 3.4). No request of HTTP/1.1 begins like this. */
 const HTTP2_PREFACE = "PRI * HTTP/2";
 /** As ingress-nginx's max-worker-connections. */
-const CONNECTIONS_MAX = 16_384;
+const MAX_CONNECTIONS = 16_384;
 /** As nginx's http2_max_concurrent_streams. Node's default is unlimited. */
 const HTTP2_SETTINGS = { maxConcurrentStreams: 128 };
 
@@ -84,7 +84,7 @@ export class PortServers {
       this.upgrade(listening.entry, request, socket, head);
     };
     listening.server = entry.certificates ? this.secure(listening, handle, upgrade) : plain(connections, handle, upgrade);
-    new ConnectionLimiter(listening.server, undefined, { unauthenticated_max: CONNECTIONS_MAX });
+    new ConnectionLimiter(listening.server, undefined, { maxUnauthenticated: MAX_CONNECTIONS });
     await new Promise<void>((resolve) => {
       listening.server.once("error", (error) => {
         this.log.error("cannot listen", { port: entry.port, error });

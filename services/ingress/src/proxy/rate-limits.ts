@@ -3,12 +3,12 @@ import type { RateLimit } from "../routing/route.ts";
 import { isWithin } from "./networks.ts";
 
 /** Maximum number of tracked clients. The least recently seen one is evicted. */
-const CLIENTS_MAX = 20_000;
+const MAX_CLIENTS = 20_000;
 
 interface ClientState {
   /** Requests in excess of the rate (a leaky bucket). */
   excess: number;
-  at_ms: number;
+  atMs: number;
 }
 
 /** Limits each client's request rate, like nginx's `limit_req` with `nodelay`. */
@@ -24,13 +24,13 @@ export class RateLimits {
   allows({ perSecond, burst, exempt }: RateLimit, owner: string, client: string): boolean {
     if (exempt && isWithin(exempt, client)) return true;
     const key = `${owner} ${perSecond} ${client}`;
-    const now_ms = this.clock.monotonic();
+    const nowMs = this.clock.monotonic();
     const before = this.records.get(key);
-    const excess = before ? Math.max(0, before.excess - (perSecond * (now_ms - before.at_ms)) / 1000 + 1) : 0;
+    const excess = before ? Math.max(0, before.excess - (perSecond * (nowMs - before.atMs)) / 1000 + 1) : 0;
     if (excess > burst) return false;
     this.records.delete(key);
-    this.records.set(key, { excess, at_ms: now_ms });
-    if (this.records.size > CLIENTS_MAX) deleteOldest(this.records);
+    this.records.set(key, { excess, atMs: nowMs });
+    if (this.records.size > MAX_CLIENTS) deleteOldest(this.records);
     return true;
   }
 }

@@ -16,9 +16,9 @@ export interface Outbound {
   body: Readable | undefined;
   /** The protocol that the client wants to upgrade to, such as "websocket". */
   upgrade?: string;
-  connect_ms: number;
+  connectMs: number;
   /** Read timeout between two chunks of the response; 0 means no limit. */
-  read_ms: number;
+  readMs: number;
   /** Aborts if the client disconnects or the request times out. */
   signal: AbortSignal;
 }

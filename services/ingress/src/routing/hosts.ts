@@ -1,6 +1,6 @@
 import { beforeFirst } from "@flotilla/base";
 
-const NAME_LENGTH_MAX = 253;
+const MAX_NAME_LENGTH = 253;
 
 /**
  * Maps hostnames to values. An exact name takes precedence over "*.example.com", a longer wildcard over a shorter one, and "" matches all
@@ -28,7 +28,7 @@ export class HostTable<T> {
     const exact = host === "" ? undefined : this.values.get(host);
     if (exact !== undefined) return exact;
     // No entry is longer than a DNS name, but a Host header may have thousands of labels.
-    const start = this.labels === "one" ? 0 : Math.max(0, host.length - NAME_LENGTH_MAX);
+    const start = this.labels === "one" ? 0 : Math.max(0, host.length - MAX_NAME_LENGTH);
     for (let dot = host.indexOf(".", start); dot > 0; dot = host.indexOf(".", dot + 1)) {
       const value = this.values.get(`*${host.slice(dot)}`);
       if (value !== undefined) return value;

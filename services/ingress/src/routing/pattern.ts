@@ -2,7 +2,7 @@ import { checkProgramSize, compilePattern } from "@flotilla/api/custom/regex.ts"
 import { findFrom } from "@flotilla/api/custom/regex-search.ts";
 
 /** Matching costs up to the length of the text times the number of instructions. */
-const INSTRUCTIONS_MAX = 1_000;
+const MAX_INSTRUCTIONS = 1_000;
 /** A rewrite target can name `$0` to `$9`. */
 const LAST_GROUP = 9;
 
@@ -13,7 +13,7 @@ export class Pattern {
 
   /** @throws Error if the pattern is malformed or too large */
   constructor(source: string) {
-    if (checkProgramSize(source) > INSTRUCTIONS_MAX) throw new Error("error parsing regexp: expression too large");
+    if (checkProgramSize(source) > MAX_INSTRUCTIONS) throw new Error("error parsing regexp: expression too large");
     this.source = source;
     this.compiled = compilePattern(source);
   }

@@ -75,7 +75,7 @@ export interface Cors {
   headers: string;
   expose?: string;
   credentials: boolean;
-  maxAge_seconds: number;
+  maxAgeSeconds: number;
 }
 
 /** Cookie-based session affinity. */
@@ -118,13 +118,13 @@ export interface ExternalAuth {
 
 export interface Limits {
   /** 0 means no limit. */
-  body_bytes: number;
-  connect_ms: number;
+  bodyBytes: number;
+  connectMs: number;
   /** Read timeout between two chunks of a response. 0 means no limit. */
-  read_ms: number;
+  readMs: number;
   /** Timeouts for the entire request and for each attempt. Undefined means no limit. */
-  request_ms?: number;
-  attempt_ms?: number;
+  requestMs?: number;
+  attemptMs?: number;
 }
 
 /** How many requests each client may send. A burst may go beyond that for a moment. */
@@ -144,9 +144,9 @@ export interface ConnectionLimit {
 
 /** The bandwidth limit of a response. */
 export interface BandwidthLimit {
-  perSecond_bytes: number;
+  perSecondBytes: number;
   /** Number of initial bytes that aren't throttled. */
-  after_bytes: number;
+  afterBytes: number;
 }
 
 /** Handles requests if no pod is ready, or if the response has one of the `codes`. */

@@ -10,13 +10,13 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
   const clock = new FakeClock();
   const scripts: string[] = [];
   const cleared: string[] = [];
-  const kernel = { fails: false, takes_ms: 0 };
+  const kernel = { fails: false, takesMs: 0 };
   const forwarder = new KernelForwarder({
     clock,
     log: silentLogger,
     nft: async (script) => {
       scripts.push(script);
-      if (kernel.takes_ms > 0) await sleep(clock, kernel.takes_ms);
+      if (kernel.takesMs > 0) await sleep(clock, kernel.takesMs);
       if (kernel.fails) throw new Error("no such table");
     },
     clearConntrackEntries: async (_, endpoints) => void cleared.push(...endpoints),
@@ -24,7 +24,7 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
     networkConfig: () => ({ podRanges: [], serviceRanges: [], bridgedRanges: [] }),
   });
   const sync = async (...backends: string[]) => {
-    const rule: Rule = { key: "a", protocol, address: "10.96.0.5", port: 80, service: "d/a:80", backends, affinity_ms: 60_000 };
+    const rule: Rule = { key: "a", protocol, address: "10.96.0.5", port: 80, service: "d/a:80", backends, affinityMs: 60_000 };
     forwarder.sync(new Map([["a", rule]]));
     await clock.advanceAsync(0);
   };
@@ -84,27 +84,27 @@ test("UDP clients stay on a terminating endpoint while it is serving", async () 
 test("rules count as waiting from the first attempt that fails until one succeeds", async () => {
   const { clock, kernel, forwarder, sync } = setUp();
   await sync("10.244.1.2:80");
-  const lastUpdated_ms = clock.now();
+  const lastUpdatedMs = clock.now();
   await clock.advanceAsync(100_000);
-  assert.deepEqual(forwarder.progress(), { lastUpdated_ms, waiting_ms: 0 });
+  assert.deepEqual(forwarder.progress(), { lastUpdatedMs, waitingMs: 0 });
   kernel.fails = true;
   for (const backend of ["10.244.1.3:80", "10.244.1.4:80"]) {
     await sync(backend);
     await clock.advanceAsync(30_000);
   }
-  assert.deepEqual(forwarder.progress(), { lastUpdated_ms, waiting_ms: 60_000 });
+  assert.deepEqual(forwarder.progress(), { lastUpdatedMs, waitingMs: 60_000 });
   kernel.fails = false;
   await clock.advanceAsync(2_000);
-  assert.equal(forwarder.progress().waiting_ms, 0);
+  assert.equal(forwarder.progress().waitingMs, 0);
 });
 
 test("slow writes that succeed don't add up, even if newer rules are always waiting", async () => {
   const { clock, kernel, forwarder, sync } = setUp();
-  kernel.takes_ms = 25_000;
+  kernel.takesMs = 25_000;
   for (let i = 2; i < 20; i++) {
     await sync(`10.244.1.${i}:80`);
     await clock.advanceAsync(10_000);
-    assert.ok(forwarder.progress().waiting_ms <= kernel.takes_ms);
+    assert.ok(forwarder.progress().waitingMs <= kernel.takesMs);
   }
 });
 

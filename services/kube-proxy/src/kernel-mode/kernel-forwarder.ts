@@ -35,15 +35,15 @@ export class KernelForwarder {
   private applied: { rules: ReadonlyMap<string, Rule>; ruleset: Ruleset } | undefined;
   /** The last rules written successfully. UDP conntrack entries still reflect them after a later write has failed. */
   private written: ReadonlyMap<string, Rule> | undefined;
-  private lastUpdated_ms: number;
+  private lastUpdatedMs: number;
   /** Monotonic time since which rules have been pending without a successful write. */
-  private waitingSince_ms: number | undefined;
+  private waitingSinceMs: number | undefined;
   private running: Promise<void> | undefined;
   private retry: Timer | undefined;
 
   constructor(deps: KernelForwarderDeps) {
     this.deps = deps;
-    this.lastUpdated_ms = deps.clock.now();
+    this.lastUpdatedMs = deps.clock.now();
   }
 
   listening(): string[] {
@@ -51,14 +51,14 @@ export class KernelForwarder {
   }
 
   progress(): Progress {
-    const now_ms = this.deps.clock.monotonic();
-    return { lastUpdated_ms: this.lastUpdated_ms, waiting_ms: now_ms - (this.waitingSince_ms ?? now_ms) };
+    const nowMs = this.deps.clock.monotonic();
+    return { lastUpdatedMs: this.lastUpdatedMs, waitingMs: nowMs - (this.waitingSinceMs ?? nowMs) };
   }
 
   sync(rules: ReadonlyMap<string, Rule>, onApplied?: () => void): void {
     this.desired = rules;
     this.onApplied = onApplied;
-    this.waitingSince_ms ??= this.deps.clock.monotonic();
+    this.waitingSinceMs ??= this.deps.clock.monotonic();
     this.retry?.cancel();
     this.running ??= this.write().finally(() => {
       this.running = undefined;
@@ -81,10 +81,10 @@ export class KernelForwarder {
         if (script) await nft(script);
         this.applied = { rules, ruleset };
         this.written = rules;
-        this.lastUpdated_ms = clock.now();
+        this.lastUpdatedMs = clock.now();
         onApplied?.();
         // Each success counts, since a busy node may always have newer rules pending.
-        this.waitingSince_ms = this.desired ? clock.monotonic() : undefined;
+        this.waitingSinceMs = this.desired ? clock.monotonic() : undefined;
         this.numbers.keep(new Set([...rules.values()].flatMap((rule) => allBackends(rule).map((backend) => endpointId(rule, backend)))));
         for (const [key, rule] of before ?? []) await this.clearStaleFlows(rule, rules.get(key));
       } catch (error) {

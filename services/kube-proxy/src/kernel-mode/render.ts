@@ -24,14 +24,14 @@ const PROXY_MARK = 0x2000_0000;
 const PRESERVE_SOURCE_MARK = 0x4000_0000;
 const MASQUERADE_MARK = 0x8000_0000;
 
-const SIZE_MAX = 32_768;
+const MAX_SIZE = 32_768;
 
 /**
  * There is one chain per size, which picks among that many endpoints. A Service with more than 32 uses one of the large sizes and lists its
  * endpoints repeatedly, so that each gets about the same share. The chains therefore never change.
  */
-const SIZES = [...Array.from({ length: 32 }, (_, i) => i + 1), 512, 4096, SIZE_MAX];
-const ROUNDS_MIN = 8;
+const SIZES = [...Array.from({ length: 32 }, (_, i) => i + 1), 512, 4096, MAX_SIZE];
+const MIN_ROUNDS = 8;
 /** In-cluster clients may get different endpoints than external ones. Theirs start at this offset in `choices`. */
 const INTERNAL_OFFSET = 65_536;
 
@@ -49,7 +49,7 @@ export function render(rules: Iterable<Rule>, numbers: EndpointNumbers, network:
     const familyRules = all.filter(({ address }) => familyOf(address) === layer.family);
     const restricted = familyRules.filter(({ sources }) => sources);
     const timeouts = [
-      ...new Set(familyRules.flatMap(({ affinity_ms }) => (affinity_ms === undefined ? [] : [secondsOf(affinity_ms)]))),
+      ...new Set(familyRules.flatMap(({ affinityMs }) => (affinityMs === undefined ? [] : [secondsOf(affinityMs)]))),
     ].sort();
     for (const [name, set] of setsOf(familyRules, numbers, layer, timeouts)) sets.set(`${layer.table} ${name}`, set);
     chains.set(layer.table, chainsOf(layer, network, timeouts, restricted));
@@ -57,7 +57,7 @@ export function render(rules: Iterable<Rule>, numbers: EndpointNumbers, network:
   return { table: TABLE, sets, chains };
 }
 
-const secondsOf = (duration_ms: number): number => Math.ceil(duration_ms / 1000);
+const secondsOf = (durationMs: number): number => Math.ceil(durationMs / 1000);
 const sourceChain = ({ sources = [] }: Rule): string => `from_${digest(sources.join())}`;
 
 function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: Layer, timeouts: readonly number[]): Map<string, NftSet> {
@@ -74,10 +74,10 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
   };
   for (const rule of rules) {
     const key = keyOf(rule);
-    const { backends, internal, affinity_ms, sources, preserveSource } = rule;
+    const { backends, internal, affinityMs, sources, preserveSource } = rule;
     /** Adds the map elements for these endpoints, and returns the size of the chain that picks among them. */
     const choose = (candidates: readonly string[], first: number, snatMark: number): number => {
-      const size = SIZES.find((each) => each === candidates.length || each >= ROUNDS_MIN * candidates.length) ?? SIZE_MAX;
+      const size = SIZES.find((each) => each === candidates.length || each >= MIN_ROUNDS * candidates.length) ?? MAX_SIZE;
       const marks = candidates.map((backend) => {
         const { host, port } = splitHostPort(backend);
         const mark = PROXY_MARK + snatMark + numbers.of(endpointId(rule, backend));
@@ -93,7 +93,7 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
     if (backends.length === 0) found.noEndpoints.add(key);
     else found.services.add(`${key} : jump pick_${choose(backends, 0, snatMark)}`);
     if (internal?.backends.length) found.internalSources.add(`${key} : jump inside_${choose(internal.backends, INTERNAL_OFFSET, 0)}`);
-    if (affinity_ms !== undefined && allBackends(rule).length > 0) found.sticky.add(`${key} : goto sticky_${secondsOf(affinity_ms)}`);
+    if (affinityMs !== undefined && allBackends(rule).length > 0) found.sticky.add(`${key} : goto sticky_${secondsOf(affinityMs)}`);
   }
   return new Map<string, NftSet>([
     ["services", { type: `${service} : verdict`, elements: found.services }],
@@ -105,14 +105,14 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
     ["endpoints", { type: `mark : ${address} . inet_service`, elements: found.endpoints }],
     ["selves", { type: `${address} . ${address}`, elements: found.hairpins }],
     ...timeouts.map((timeout): [string, NftSet] => {
-      const properties = `size ${CLIENTS_MAX}; flags dynamic,timeout;`;
+      const properties = `size ${MAX_CLIENTS}; flags dynamic,timeout;`;
       return [`clients_${timeout}`, { type: `${address} . ${service} : mark`, elements: new Set(), properties }];
     }),
   ]);
 }
 
 /** Maximum number of session affinity entries per timeout value. */
-const CLIENTS_MAX = 65_536;
+const MAX_CLIENTS = 65_536;
 
 const keyOf = ({ address, protocol, port }: Rule): string => `${address} . ${protocol.toLowerCase()} . ${port}`;
 
@@ -120,8 +120,8 @@ const keyOf = ({ address, protocol, port }: Rule): string => `${address} . ${pro
  * Returns the identity by which an endpoint gets its number. With session affinity, clients keep this number, so each Service has its own
  * numbers. Otherwise a client could stay with an endpoint that has left this Service but still belongs to another one.
  */
-export const endpointId = ({ key, affinity_ms }: Rule, backend: string): string =>
-  affinity_ms === undefined ? backend : `${key} ${backend}`;
+export const endpointId = ({ key, affinityMs }: Rule, backend: string): string =>
+  affinityMs === undefined ? backend : `${key} ${backend}`;
 
 function chainsOf({ table }: Layer, network: NetworkConfig, timeouts: readonly number[], restricted: readonly Rule[]): string {
   const of = (ranges: readonly string[]) => ranges.filter((range) => (familyOf(range) === "IPv4") === (table === "ip"));

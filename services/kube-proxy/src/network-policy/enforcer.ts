@@ -39,7 +39,7 @@ export interface PolicyInformers {
 
 /** Debounce delay. It grows with the duration of the last sync, to limit CPU usage. */
 const DEBOUNCE_MS = 10;
-const DEBOUNCE_MAX_MS = 500;
+const MAX_DEBOUNCE_MS = 500;
 /** Full resync interval, in case the rules were flushed or the bridge has changed. */
 const RESYNC_MS = 60_000;
 const RETRY_MS = 5_000;
@@ -69,10 +69,10 @@ export class Enforcer {
   private readonly mutex = new Mutex();
   /** The current kernel state, or undefined if it is unknown. */
   private applied: Ruleset | undefined;
-  private lastEvent_ms = Number.NEGATIVE_INFINITY;
+  private lastEventMs = Number.NEGATIVE_INFINITY;
   private stopped = false;
   /** How long it took to compute the rules the last time. */
-  private syncDuration_ms = 0;
+  private syncDurationMs = 0;
 
   constructor(deps: EnforcerDeps, node: string) {
     this.deps = deps;
@@ -151,8 +151,8 @@ export class Enforcer {
     await Promise.all(Object.values(this.watching?.objects ?? {}).map((informer) => informer.synced()));
   }
 
-  private scheduleSync(delay_ms = Math.min(DEBOUNCE_MAX_MS, DEBOUNCE_MS + 4 * this.syncDuration_ms)): void {
-    if (this.watching && !this.stopped) this.timer ??= this.deps.clock.setTimeout(() => this.sync(), delay_ms);
+  private scheduleSync(delayMs = Math.min(MAX_DEBOUNCE_MS, DEBOUNCE_MS + 4 * this.syncDurationMs)): void {
+    if (this.watching && !this.stopped) this.timer ??= this.deps.clock.setTimeout(() => this.sync(), delayMs);
   }
 
   private sync(): void {
@@ -160,7 +160,7 @@ export class Enforcer {
     const objects = this.watching?.objects;
     if (!objects || !Object.values(objects).every((informer) => informer.hasSynced())) return;
     const { deps, node } = this;
-    const start_ms = deps.clock.monotonic();
+    const startMs = deps.clock.monotonic();
     const inputs = {
       policies: deps.policies.lister.list().map(parsePolicy),
       pods: objects.pods.lister.list().flatMap((pod) => podInfoOf(pod) ?? []),
@@ -184,7 +184,7 @@ export class Enforcer {
     }));
     const bridges = deps.bridges(objects.nodes.lister.get(node));
     this.write(render(compile(inputs, { node, nodes, services }), bridges, deps.families()));
-    this.syncDuration_ms = deps.clock.monotonic() - start_ms;
+    this.syncDurationMs = deps.clock.monotonic() - startMs;
   }
 
   private write(next: Ruleset): void {
@@ -195,7 +195,7 @@ export class Enforcer {
       try {
         await this.deps.nft(script);
         this.applied = next;
-        this.lastEvent_ms = Number.NEGATIVE_INFINITY;
+        this.lastEventMs = Number.NEGATIVE_INFINITY;
       } catch (error) {
         this.failed((error as Error).message);
       }
@@ -214,8 +214,8 @@ export class Enforcer {
   private failed(message: string): void {
     const { clock, log, events, policies } = this.deps;
     this.scheduleSync(RETRY_MS);
-    if (clock.monotonic() - this.lastEvent_ms < EVENT_INTERVAL_MS) return;
-    this.lastEvent_ms = clock.monotonic();
+    if (clock.monotonic() - this.lastEventMs < EVENT_INTERVAL_MS) return;
+    this.lastEventMs = clock.monotonic();
     log.error("network policies are not enforced", { error: message });
     const text = `node ${this.node} can't enforce this policy between pods, only for Services: ${message}`;
     for (const policy of policies.lister.list()) events.event(policy, "Warning", REASON, text);

@@ -6,7 +6,7 @@ type Protocol = "TCP" | "UDP";
 type Evaluator = (protocol: Protocol, client: string, backend: string) => boolean;
 
 /** Size of the decision cache. A Service may have thousands of endpoints, and each connection is checked against all of them. */
-const CACHE_SIZE_MAX = 50_000;
+const MAX_CACHE_SIZE = 50_000;
 
 interface OpenConnection extends TrackedConnection {
   protocol: Protocol;
@@ -61,7 +61,7 @@ export function createEvaluator(model: PolicyModel, node: string, isNode: (addre
     let allowed = cache.get(key);
     if (allowed === undefined) {
       allowed = evaluate(protocol, client, backend);
-      if (cache.size >= CACHE_SIZE_MAX) cache.clear();
+      if (cache.size >= MAX_CACHE_SIZE) cache.clear();
       cache.set(key, allowed);
     }
     return allowed;

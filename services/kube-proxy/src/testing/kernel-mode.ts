@@ -21,15 +21,15 @@ net.createServer((socket) => socket.end(process.argv[1] + " " + socket.remoteAdd
 });
 process.stdin.on("end", () => process.exit()).resume();`;
 /**
- * Connects to each argument in sequence and prints the responses. An argument is `host:port` or `host:port:timeout_ms`. The default timeout
+ * Connects to each argument in sequence and prints the responses. An argument is `host:port` or `host:port:timeoutMs`. The default timeout
  * is three minutes, since a busy host may be slow.
  */
 const CLIENT = `
 const request = (target) => new Promise((done) => {
-  const [host, port, limit_ms = 180_000] = target.split(":");
+  const [host, port, limitMs = 180_000] = target.split(":");
   let got = "";
   const socket = net.connect({ host, port }).on("data", (data) => (got += data));
-  socket.setTimeout(Number(limit_ms), () => socket.destroy(new Error("silence"))).on("error", (error) => (got = error.code ?? error.message));
+  socket.setTimeout(Number(limitMs), () => socket.destroy(new Error("silence"))).on("error", (error) => (got = error.code ?? error.message));
   socket.on("close", () => done(got));
 });
 (async () => { for (const target of process.argv.slice(1)) console.log(await request(target)); })();`;
@@ -105,7 +105,7 @@ await once(server, "listening");
 const podCidrs = ["10.244.0.0/16"];
 const allCidrs = ["0.0.0.0/0"];
 await serve("TCP 10.96.0.5 80", PODS, { preserveSource: podCidrs });
-await serve("TCP 10.96.0.6 80", PODS, { preserveSource: podCidrs, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.6 80", PODS, { preserveSource: podCidrs, affinityMs: 60_000 });
 await serve("TCP 10.96.0.7 80", [], { preserveSource: podCidrs });
 await serve("TCP 10.96.0.8 80", ["10.244.1.5:8080"], { preserveSource: podCidrs });
 await serve("TCP 10.96.0.9 80", ["10.9.9.1:8081"], { preserveSource: podCidrs });
@@ -118,7 +118,7 @@ await serve("TCP 9.9.9.8 80", []);
 await serve("TCP 10.9.9.1 30083", [], { preserveSource: allCidrs, internal: { clients: podCidrs, backends: ["10.244.1.7:8080"] } });
 await serve("TCP 10.9.9.1 30084", PODS.slice(0, 1), {
   preserveSource: allCidrs,
-  affinity_ms: 60_000,
+  affinityMs: 60_000,
   internal: { clients: podCidrs, backends: PODS.slice(1) },
 });
 await serve("UDP 10.96.0.10 53", ["10.244.1.6:8080"], { preserveSource: podCidrs });
@@ -150,9 +150,9 @@ results.localhost = unique(await request("node", "127.0.0.1:8082:10000"));
 const [first = ""] = await request("client", "10.96.0.6:80");
 const stays = new Set(await request("client", ...times(10, "10.96.0.6:80")));
 const other = PODS.filter((pod) => (pod === PODS[0]) !== first.startsWith("a"));
-await serve("TCP 10.96.0.6 80", other, { preserveSource: podCidrs, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.6 80", other, { preserveSource: podCidrs, affinityMs: 60_000 });
 const next = await request("client", "10.96.0.6:80");
-await serve("TCP 10.96.0.6 80", PODS, { preserveSource: podCidrs, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.6 80", PODS, { preserveSource: podCidrs, affinityMs: 60_000 });
 const after = new Set(await request("client", ...times(10, "10.96.0.6:80")));
 results.affinity = [
   stays.size === 1 && stays.has(first),

@@ -10,13 +10,13 @@ import { RestartDelays } from "./restart-delays.ts";
 
 test("the first restart has no delay, later ones wait 10 s, doubling up to 5 min", () => {
   const backoff = new KeyedBackoff();
-  let now_ms = 1_000_000;
+  let nowMs = 1_000_000;
   const delays: number[] = [];
   for (let i = 0; i < 8; i++) {
-    const left_ms = backoff.remaining_ms("k", now_ms, now_ms);
-    delays.push(left_ms / 1000);
-    now_ms += left_ms;
-    backoff.next("k", now_ms);
+    const leftMs = backoff.remainingMs("k", nowMs, nowMs);
+    delays.push(leftMs / 1000);
+    nowMs += leftMs;
+    backoff.next("k", nowMs);
   }
   assert.deepEqual(delays, [0, 10, 20, 40, 80, 160, 300, 300]);
 });
@@ -25,9 +25,9 @@ test("the backoff resets after a container has run long enough", () => {
   const backoff = new KeyedBackoff();
   backoff.next("k", 0);
   backoff.next("k", 1_000);
-  assert.equal(backoff.remaining_ms("k", 2_000_000, 2_000_000), 0);
+  assert.equal(backoff.remainingMs("k", 2_000_000, 2_000_000), 0);
   backoff.next("k", 2_000_000);
-  assert.equal(backoff.delay_ms("k"), 10_000);
+  assert.equal(backoff.delayMs("k"), 10_000);
 });
 
 test("an experiment can suspend the delays for a while, and its restarts don't count", (t) => {
@@ -35,14 +35,14 @@ test("an experiment can suspend the delays for a while, and its restarts don't c
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
   const delays = new RestartDelays(clock, restartFaultsIn(directory), 300_000);
-  const left_ms = () => delays.remaining_ms("k", clock.now(), clock.now());
+  const leftMs = () => delays.remainingMs("k", clock.now(), clock.now());
   delays.next("k", clock.now());
-  assert.equal(left_ms(), 10_000);
+  assert.equal(leftMs(), 10_000);
   writeFileSync(join(directory, "no-backoff-until"), String(clock.now() + 5000));
-  assert.equal(left_ms(), 0);
+  assert.equal(leftMs(), 0);
   delays.next("k", clock.now());
   clock.advance(5000);
-  assert.equal(left_ms(), 10_000);
+  assert.equal(leftMs(), 10_000);
 });
 
 test("a fault keeps the containers of one pod stopped until it expires", (t) => {

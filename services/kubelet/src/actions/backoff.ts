@@ -1,10 +1,10 @@
 /** CrashLoopBackOff delays: 10 s at first, doubling up to 5 minutes. The backoff resets after twice the maximum. */
 export const BACKOFF_INITIAL_MS = 10_000;
-export const BACKOFF_MAX_MS = 300_000;
+export const MAX_BACKOFF_MS = 300_000;
 
 interface Entry {
-  delay_ms: number;
-  updated_ms: number;
+  delayMs: number;
+  updatedMs: number;
 }
 
 /**
@@ -13,38 +13,38 @@ interface Entry {
  */
 export class KeyedBackoff {
   private readonly entries = new Map<string, Entry>();
-  private readonly initial_ms: number;
-  private readonly max_ms: number;
+  private readonly initialMs: number;
+  private readonly maxMs: number;
 
-  constructor(initial_ms = BACKOFF_INITIAL_MS, max_ms = BACKOFF_MAX_MS) {
-    this.initial_ms = Math.min(initial_ms, max_ms);
-    this.max_ms = max_ms;
+  constructor(initialMs = BACKOFF_INITIAL_MS, maxMs = MAX_BACKOFF_MS) {
+    this.initialMs = Math.min(initialMs, maxMs);
+    this.maxMs = maxMs;
   }
 
-  /** Returns how long to wait after an event at `event_ms`, in milliseconds. */
-  remaining_ms(key: string, event_ms: number, now_ms: number): number {
-    const entry = this.entry(key, event_ms);
-    return entry ? Math.max(0, event_ms + entry.delay_ms - now_ms) : 0;
+  /** Returns how long to wait after an event at `eventMs`, in milliseconds. */
+  remainingMs(key: string, eventMs: number, nowMs: number): number {
+    const entry = this.entry(key, eventMs);
+    return entry ? Math.max(0, eventMs + entry.delayMs - nowMs) : 0;
   }
 
-  delay_ms(key: string): number {
-    return this.entries.get(key)?.delay_ms ?? 0;
+  delayMs(key: string): number {
+    return this.entries.get(key)?.delayMs ?? 0;
   }
 
   /** Counts an attempt, so that the next delay is longer. */
-  next(key: string, event_ms: number): void {
-    const entry = this.entry(key, event_ms);
-    const delay_ms = entry ? Math.min(entry.delay_ms * 2, this.max_ms) : this.initial_ms;
-    this.entries.set(key, { delay_ms, updated_ms: event_ms });
+  next(key: string, eventMs: number): void {
+    const entry = this.entry(key, eventMs);
+    const delayMs = entry ? Math.min(entry.delayMs * 2, this.maxMs) : this.initialMs;
+    this.entries.set(key, { delayMs, updatedMs: eventMs });
   }
 
   forget(prefix: string): void {
     for (const key of this.entries.keys()) if (key.startsWith(prefix)) this.entries.delete(key);
   }
 
-  private entry(key: string, event_ms: number): Entry | undefined {
+  private entry(key: string, eventMs: number): Entry | undefined {
     const entry = this.entries.get(key);
-    if (entry && event_ms - entry.updated_ms > 2 * this.max_ms) {
+    if (entry && eventMs - entry.updatedMs > 2 * this.maxMs) {
       this.entries.delete(key);
       return undefined;
     }

@@ -23,7 +23,7 @@ function observed(script: string, sandbox: "ready" | "dead" | "none" = "ready"):
     const known = [a, b].find((c) => c.name === name) ?? container(name!);
     return [{ id: `id-${i}`, name: name!, sandboxId, state, exitCode: Number(code ?? 0), hash: containerHash(known) } as ObservedContainer];
   });
-  const sandboxes = sandbox === "none" ? [] : [{ id: "s2", attempt: 1, ready: sandbox === "ready", createdAt_ms: 0, ips: ["10.0.0.1"] }];
+  const sandboxes = sandbox === "none" ? [] : [{ id: "s2", attempt: 1, ready: sandbox === "ready", createdAtMs: 0, ips: ["10.0.0.1"] }];
   return { uid: "u", name: "p", namespace: "d", sandboxes, containers };
 }
 

@@ -14,7 +14,7 @@ export interface Kill {
   container: ObservedContainer;
   message: string;
   /** Overrides the pod's grace period, in seconds. A probe may set one for the container that it kills. */
-  grace_s?: number;
+  graceSeconds?: number;
 }
 
 export type PodActions =
@@ -107,10 +107,10 @@ interface KillDecision {
 /** Returns undefined if the running container can stay. */
 function killDecision(pod: Pod, container: Container, current: ObservedContainer, probes: ProbeResults): KillDecision | undefined {
   const { name, livenessProbe, startupProbe } = container;
-  const decision = (what: string, restarts: boolean, grace_s?: unknown): KillDecision => {
+  const decision = (what: string, restarts: boolean, graceSeconds?: unknown): KillDecision => {
     const isInit = initContainers(pod).some((init) => init.name === name);
     const message = isInit ? `Init container ${name} ${what}` : `Container ${name} ${what}${restarts ? ", will be restarted" : ""}`;
-    return { kill: { container: current, message, ...(grace_s !== undefined && { grace_s: Number(grace_s) }) }, restarts };
+    return { kill: { container: current, message, ...(graceSeconds !== undefined && { graceSeconds: Number(graceSeconds) }) }, restarts };
   };
   if (current.hash !== "" && current.hash !== containerHash(container)) return decision("definition changed", true);
   const failed = (kind: string, probe: typeof livenessProbe) =>

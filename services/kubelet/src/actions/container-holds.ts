@@ -15,11 +15,11 @@ const NO_BACKOFF_FILE = "no-backoff-until";
 
 /** Reads the faults from files in the kubelet's root directory. */
 export const restartFaultsIn = (directory: string): RestartFaults => ({
-  holds: (podUid, container, now_ms) => isHeld(directory, podUid, container, now_ms),
+  holds: (podUid, container, nowMs) => isHeld(directory, podUid, container, nowMs),
 
-  suspendsBackoff(now_ms) {
+  suspendsBackoff(nowMs) {
     try {
-      return now_ms < Number(readFileSync(join(directory, NO_BACKOFF_FILE), "utf8"));
+      return nowMs < Number(readFileSync(join(directory, NO_BACKOFF_FILE), "utf8"));
     } catch {
       return false; // usually there is no such file, and the normal backoff is the safe choice in any case
     }
@@ -37,12 +37,12 @@ export const restartFaultsIn = (directory: string): RestartFaults => ({
 });
 
 /** Whether a fault forbids starting this container now. */
-function isHeld(directory: string, podUid: string, container: string, now_ms: number): boolean {
+function isHeld(directory: string, podUid: string, container: string, nowMs: number): boolean {
   const files = unlessErrorCode(["ENOENT"], () => readdirSync(directory)) ?? [];
   return files.some((file) => {
     if (!file.startsWith(`${HOLD_PREFIX}${podUid}.`)) return false;
     const text = unlessErrorCode(["ENOENT"], () => readFileSync(join(directory, file), "utf8")) ?? "";
-    const [until_ms, ...containers] = text.split(" ");
-    return now_ms < Number(until_ms) && (containers.length === 0 || containers.includes(container));
+    const [untilMs, ...containers] = text.split(" ");
+    return nowMs < Number(untilMs) && (containers.length === 0 || containers.includes(container));
   });
 }

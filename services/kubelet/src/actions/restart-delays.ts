@@ -4,9 +4,9 @@ import { KeyedBackoff } from "./backoff.ts";
 /** Overrides of the restart behavior, set by injected faults and experiments. */
 export interface RestartFaults {
   /** Whether containers restart without backoff at this Unix time. */
-  suspendsBackoff(now_ms: number): boolean;
+  suspendsBackoff(nowMs: number): boolean;
   /** Whether a fault keeps this container stopped. */
-  holds(podUid: string, container: string, now_ms: number): boolean;
+  holds(podUid: string, container: string, nowMs: number): boolean;
   /** Calls `changed` when the backoff is suspended or containers are released. */
   watch(changed: () => void, signal: AbortSignal): void;
 }
@@ -19,19 +19,19 @@ export class RestartDelays extends KeyedBackoff {
   private readonly clock: Clock;
   private readonly faults: RestartFaults;
 
-  constructor(clock: Clock, faults: RestartFaults, max_ms: number) {
-    super(undefined, max_ms);
+  constructor(clock: Clock, faults: RestartFaults, maxMs: number) {
+    super(undefined, maxMs);
     this.clock = clock;
     this.faults = faults;
   }
 
-  override remaining_ms(key: string, event_ms: number, now_ms: number): number {
-    const left_ms = super.remaining_ms(key, event_ms, now_ms);
-    return left_ms > 0 && this.areSuspended() ? 0 : left_ms;
+  override remainingMs(key: string, eventMs: number, nowMs: number): number {
+    const leftMs = super.remainingMs(key, eventMs, nowMs);
+    return leftMs > 0 && this.areSuspended() ? 0 : leftMs;
   }
 
-  override next(key: string, event_ms: number): void {
-    if (!this.areSuspended()) super.next(key, event_ms);
+  override next(key: string, eventMs: number): void {
+    if (!this.areSuspended()) super.next(key, eventMs);
   }
 
   /** Whether a fault keeps this container stopped. */

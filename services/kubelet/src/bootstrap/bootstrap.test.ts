@@ -15,7 +15,7 @@ import { bootstrap } from "./bootstrap.ts";
 test("bootstrap requests a certificate, waits for it, and writes a kubeconfig that uses it", async () => {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-bootstrap-"));
   const random = seededRandom(1);
-  const ca = createCa("kubernetes", { now_ms: Date.now(), random });
+  const ca = createCa("kubernetes", { nowMs: Date.now(), random });
   const api = new FakeApiClient(systemClock);
   const config = {
     server: "https://cp1:6443",
@@ -30,7 +30,7 @@ test("bootstrap requests a certificate, waits for it, and writes a kubeconfig th
   assert.equal(request.spec.signerName, "kubernetes.io/kube-apiserver-client-kubelet");
   const csr = Buffer.from(request.spec.request, "base64").toString();
   assert.deepEqual(parseCsr(csr).subject, { commonName: "system:node:w1", organizations: ["system:nodes"] });
-  const cert = signCsr(ca, csr, { usages: ["client"] }, { now_ms: Date.now(), random });
+  const cert = signCsr(ca, csr, { usages: ["client"] }, { nowMs: Date.now(), random });
   const status = { certificate: Buffer.from(cert).toString("base64") };
   await api.patch(CertificateSigningRequests, request.metadata.name!, { type: "merge", body: { status } }, { subresource: "status" });
   await done;

@@ -19,8 +19,8 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
   const random = seededRandom(1);
-  const ca = createCa("kubernetes", { now_ms: clock.now(), random });
-  const sign = (csr: string) => signCsr(ca, csr, { usages: ["client"], validity_ms: 100 * DAY_MS }, { now_ms: clock.now(), random });
+  const ca = createCa("kubernetes", { nowMs: clock.now(), random });
+  const sign = (csr: string) => signCsr(ca, csr, { usages: ["client"], validityMs: 100 * DAY_MS }, { nowMs: clock.now(), random });
   const api = new FakeApiClient(clock);
   const deps = { clock, random, log: silentLogger };
   const own = { directory, nodeName: "w1" };
@@ -64,15 +64,15 @@ test("a renewal that became due while the host slept begins within a minute", as
   const directory = mkdtempSync(join(tmpdir(), "kubelet-renew-"));
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
-  const env = { now_ms: clock.now(), random: seededRandom(1) };
+  const env = { nowMs: clock.now(), random: seededRandom(1) };
   const { csr, key } = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes"] });
-  const cert = signCsr(createCa("kubernetes", env), csr, { usages: ["client"], validity_ms: 10 * HOUR_MS }, env);
+  const cert = signCsr(createCa("kubernetes", env), csr, { usages: ["client"], validityMs: 10 * HOUR_MS }, env);
   writeFileSync(certificateFile(directory), `${cert}${key}`);
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
   const done = renewCertificate({ clock, random: env.random, log: silentLogger }, api, { directory, nodeName: "w1" }, stop.signal);
   // Timers are suspended while the host sleeps, but the wall clock advances.
-  t.mock.method(clock, "now", () => env.now_ms + 9.5 * HOUR_MS + clock.monotonic());
+  t.mock.method(clock, "now", () => env.nowMs + 9.5 * HOUR_MS + clock.monotonic());
   await clock.advanceAsync(60_000);
   assert.equal(api.all(CertificateSigningRequests).length, 1);
   stop.abort();

@@ -24,12 +24,12 @@ export async function renewCertificate(
   const file = certificateFile(directory);
   if (!existsSync(file)) return false;
   const { validFrom, validTo } = new X509Certificate(readFileSync(file));
-  const from_ms = Date.parse(validFrom);
-  const to_ms = Date.parse(validTo);
-  const due_ms = from_ms + (to_ms - from_ms) * (0.7 + 0.2 * random.next());
+  const fromMs = Date.parse(validFrom);
+  const toMs = Date.parse(validTo);
+  const dueMs = fromMs + (toMs - fromMs) * (0.7 + 0.2 * random.next());
   while (!signal.aborted) {
-    const left_ms = due_ms - clock.now();
-    if (left_ms <= 0) {
+    const leftMs = dueMs - clock.now();
+    if (leftMs <= 0) {
       try {
         const { csr, key } = createNodeCsr(nodeName);
         const cert = await requestCertificate(deps, client, csr, signal);
@@ -42,7 +42,7 @@ export async function renewCertificate(
         log.warn("could not renew the client certificate", { error: (error as Error).message, until: validTo });
       }
     }
-    await sleep(clock, left_ms > 0 ? Math.min(left_ms, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
+    await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
   }
   return false;
 }

@@ -16,8 +16,8 @@ export async function servingCertificate(
     return { cert: await readFile(certFile, "utf8"), key: await readFile(keyFile, "utf8") };
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT")) throw error; // a key that is only unreadable must not be overwritten
-    const env = { now_ms: deps.clock.now(), random: deps.random };
-    const ca = createCa(`${nodeName}-ca@${Math.floor(env.now_ms / 1000)}`, env);
+    const env = { nowMs: deps.clock.now(), random: deps.random };
+    const ca = createCa(`${nodeName}-ca@${Math.floor(env.nowMs / 1000)}`, env);
     const pair = issue(ca, { subject: { commonName: nodeName }, altNames: [nodeName, ...nodeIPs], usages: ["server"] }, env);
     await mkdir(directory, { recursive: true });
     await writeFile(certFile, pair.cert, { mode: 0o644 });

@@ -35,10 +35,10 @@ const V1 = {
 test("in cgroups v1 each controller has a separate hierarchy", async () => {
   const usage = await read(V1);
   assert.equal(usage?.path, `/docker/${ID}`);
-  assert.deepEqual(usage.cpu, { user_ns: 1e9, system_ns: 5e8, periods: 10, throttledPeriods: 2, throttled_ns: 3e9 });
+  assert.deepEqual(usage.cpu, { userNs: 1e9, systemNs: 5e8, periods: 10, throttledPeriods: 2, throttledNs: 3e9 });
   assert.deepEqual([usage.memory.usage, usage.memory.rss, usage.memory.cache], [12288, 4096, 8192]);
-  assert.deepEqual([usage.limits.cpuQuota_us, usage.limits.memory_bytes], [undefined, undefined], "no limits");
-  assert.deepEqual(usage.io, [{ device: "8:0", reads: 0, writes: 0, read_bytes: 512, written_bytes: 1024 }]);
+  assert.deepEqual([usage.limits.cpuQuotaUs, usage.limits.memoryBytes], [undefined, undefined], "no limits");
+  assert.deepEqual(usage.io, [{ device: "8:0", reads: 0, writes: 0, readBytes: 512, writtenBytes: 1024 }]);
 });
 
 test("in cgroups v2 all controllers share a unified hierarchy", async () => {
@@ -55,12 +55,12 @@ test("in cgroups v2 all controllers share a unified hierarchy", async () => {
     [`cgroup${path}/io.stat`]: "8:0 rbytes=1 wbytes=2 rios=3 wios=4 dbytes=0 dios=0\n",
   });
   assert.equal(usage?.path, path);
-  assert.deepEqual(usage.cpu, { user_ns: 1e6, system_ns: 5e5, periods: 4, throttledPeriods: 1, throttled_ns: 20_000 });
-  assert.deepEqual([usage.limits.cpuQuota_us, usage.limits.cpuPeriod_us, usage.limits.memory_bytes], [50_000, 100_000, undefined]);
+  assert.deepEqual(usage.cpu, { userNs: 1e6, systemNs: 5e5, periods: 4, throttledPeriods: 1, throttledNs: 20_000 });
+  assert.deepEqual([usage.limits.cpuQuotaUs, usage.limits.cpuPeriodUs, usage.limits.memoryBytes], [50_000, 100_000, undefined]);
   assert.deepEqual(usage.faults, { minor: 3, major: 1 });
   assert.deepEqual(usage.pressures?.cpu?.some, { total: 12_345_000, avg10: 1.5, avg60: 0.2, avg300: 0 });
   assert.equal(usage.pressures?.io, undefined);
-  assert.deepEqual(usage.io, [{ device: "8:0", reads: 3, writes: 4, read_bytes: 1, written_bytes: 2 }]);
+  assert.deepEqual(usage.io, [{ device: "8:0", reads: 3, writes: 4, readBytes: 1, writtenBytes: 2 }]);
 });
 
 test("a process that doesn't belong to the container isn't counted", async () => {

@@ -7,12 +7,12 @@ import { type PressureStalls, readPressures } from "./pressure.ts";
 export interface CgroupUsage {
   /** The path below the root of the hierarchy, which cAdvisor uses as the container's ID. */
   path: string;
-  cpu: { user_ns?: number; system_ns?: number; periods?: number; throttledPeriods?: number; throttled_ns?: number };
+  cpu: { userNs?: number; systemNs?: number; periods?: number; throttledPeriods?: number; throttledNs?: number };
   memory: { usage?: number; max?: number; rss?: number; cache?: number; swap?: number; mappedFile?: number; failures?: number };
   faults: { minor?: number; major?: number };
   io: DeviceIo[];
   processes?: number;
-  limits: { cpuPeriod_us?: number; cpuQuota_us?: number; cpuShares?: number; memory_bytes?: number };
+  limits: { cpuPeriodUs?: number; cpuQuotaUs?: number; cpuShares?: number; memoryBytes?: number };
   /** Undefined with cgroups v1, which don't measure it. */
   pressures?: PressureStalls;
 }
@@ -22,15 +22,15 @@ export interface DeviceIo {
   device: string;
   reads: number;
   writes: number;
-  read_bytes: number;
-  written_bytes: number;
+  readBytes: number;
+  writtenBytes: number;
 }
 
 /** Possible cgroupfs mount points. `ip netns exec` mounts a new /sys that hides them, but they are still reachable through PID 1. */
 const ROOTS = ["/sys/fs/cgroup", "/proc/1/root/sys/fs/cgroup"];
 const USER_HZ = 100;
 /** Cgroups v1 report a limit above this value if there is none. */
-const LIMIT_MAX = 2 ** 60;
+const MAX_LIMIT = 2 ** 60;
 
 type Files = (controller: string, file: string) => Promise<string>;
 
@@ -100,11 +100,11 @@ async function readV1(files: Files): Promise<Omit<CgroupUsage, "path">> {
   const ticks = (name: string) => times(field(cpuacct, name), 1e9 / USER_HZ);
   return {
     cpu: {
-      user_ns: ticks("user"),
-      system_ns: ticks("system"),
+      userNs: ticks("user"),
+      systemNs: ticks("system"),
       periods: field(cpu, "nr_periods"),
       throttledPeriods: field(cpu, "nr_throttled"),
-      throttled_ns: field(cpu, "throttled_time"),
+      throttledNs: field(cpu, "throttled_time"),
     },
     memory: {
       usage: number(usage),
@@ -119,10 +119,10 @@ async function readV1(files: Files): Promise<Omit<CgroupUsage, "path">> {
     io: ioV1(served, bytes),
     processes: number(processes),
     limits: {
-      cpuPeriod_us: number(period),
-      cpuQuota_us: positive(number(quota)),
+      cpuPeriodUs: number(period),
+      cpuQuotaUs: positive(number(quota)),
       cpuShares: number(shares),
-      memory_bytes: positive(number(limit)),
+      memoryBytes: positive(number(limit)),
     },
   };
 }
@@ -138,15 +138,15 @@ async function readV2(files: Files): Promise<Omit<CgroupUsage, "path">> {
     files("", "cpu.max"),
     files("", "cpu.weight"),
   ]);
-  const [quota_us, period_us] = quota.split(" ");
+  const [quotaUs, periodUs] = quota.split(" ");
   const shares = number(weight);
   return {
     cpu: {
-      user_ns: times(field(cpu, "user_usec"), 1000),
-      system_ns: times(field(cpu, "system_usec"), 1000),
+      userNs: times(field(cpu, "user_usec"), 1000),
+      systemNs: times(field(cpu, "system_usec"), 1000),
       periods: field(cpu, "nr_periods"),
       throttledPeriods: field(cpu, "nr_throttled"),
-      throttled_ns: times(field(cpu, "throttled_usec"), 1000),
+      throttledNs: times(field(cpu, "throttled_usec"), 1000),
     },
     memory: {
       usage: number(usage),
@@ -161,11 +161,11 @@ async function readV2(files: Files): Promise<Omit<CgroupUsage, "path">> {
     io: ioV2(io),
     processes: number(processes),
     limits: {
-      cpuPeriod_us: number(period_us ?? ""),
-      cpuQuota_us: number(quota_us ?? ""),
+      cpuPeriodUs: number(periodUs ?? ""),
+      cpuQuotaUs: number(quotaUs ?? ""),
       // This reverses the conversion from shares to weight.
       cpuShares: shares && Math.round(2 + ((shares - 1) * 262_142) / 9999),
-      memory_bytes: number(limit),
+      memoryBytes: number(limit),
     },
     pressures: await readPressures((resource) => files("", `${resource}.pressure`)),
   };
@@ -174,16 +174,16 @@ async function readV2(files: Files): Promise<Omit<CgroupUsage, "path">> {
 /** Parses the two files of cgroups v1, whose lines look like "8:0 Read 12". */
 function ioV1(served: string, bytes: string): DeviceIo[] {
   const devices = new Map<string, DeviceIo>();
-  const count = (text: string, read: "reads" | "read_bytes", write: "writes" | "written_bytes") => {
+  const count = (text: string, read: "reads" | "readBytes", write: "writes" | "writtenBytes") => {
     for (const [, device, kind, value] of text.matchAll(/^(\d+:\d+) (Read|Write) (\d+)$/gm)) {
       if (device === undefined) continue;
-      const known = devices.get(device) ?? { device, reads: 0, writes: 0, read_bytes: 0, written_bytes: 0 };
+      const known = devices.get(device) ?? { device, reads: 0, writes: 0, readBytes: 0, writtenBytes: 0 };
       known[kind === "Read" ? read : write] = Number(value);
       devices.set(device, known);
     }
   };
   count(served, "reads", "writes");
-  count(bytes, "read_bytes", "written_bytes");
+  count(bytes, "readBytes", "writtenBytes");
   return [...devices.values()];
 }
 
@@ -192,7 +192,7 @@ function ioV2(text: string): DeviceIo[] {
   return [...text.matchAll(/^(\d+:\d+) (.*)$/gm)].flatMap(([, device, rest]) => {
     if (device === undefined || rest === undefined) return [];
     const value = (name: string) => Number(new RegExp(`\\b${name}=(\\d+)`).exec(rest)?.[1] ?? 0);
-    return { device, reads: value("rios"), writes: value("wios"), read_bytes: value("rbytes"), written_bytes: value("wbytes") };
+    return { device, reads: value("rios"), writes: value("wios"), readBytes: value("rbytes"), writtenBytes: value("wbytes") };
   });
 }
 
@@ -200,4 +200,4 @@ const field = (text: string, name: string): number | undefined => number(new Reg
 const number = (text: string): number | undefined => (/^-?\d+\s*$/.test(text) ? Number(text) : undefined);
 const times = (value: number | undefined, factor: number): number | undefined => value && value * factor;
 const positive = (value: number | undefined): number | undefined =>
-  value !== undefined && value > 0 && value < LIMIT_MAX ? value : undefined;
+  value !== undefined && value > 0 && value < MAX_LIMIT ? value : undefined;

@@ -81,11 +81,11 @@ const nodeSettings = (flags: KubeletFlags) => ({
       softGracePeriod: flags["eviction-soft-grace-period"],
       minimumReclaim: flags["eviction-minimum-reclaim"],
     }),
-    pressureTransition_ms: flags["eviction-pressure-transition-period"],
-    softGrace_s: flags["eviction-max-pod-grace-period"],
+    pressureTransitionMs: flags["eviction-pressure-transition-period"],
+    softGraceSeconds: flags["eviction-max-pod-grace-period"],
   },
-  nodeStatusFrequency_ms: flags["node-status-update-frequency"],
-  leaseDuration_s: flags["node-lease-duration-seconds"],
+  nodeStatusFrequencyMs: flags["node-status-update-frequency"],
+  leaseDurationSeconds: flags["node-lease-duration-seconds"],
   shutdownSteps: shutdownSteps(
     flags["shutdown-grace-period"],
     flags["shutdown-grace-period-critical-pods"],
@@ -98,18 +98,18 @@ const podSettings = (flags: KubeletFlags) => ({
   clusterDNS: flags["cluster-dns"],
   clusterDomain: flags["cluster-domain"],
   allowedUnsafeSysctls: flags["allowed-unsafe-sysctls"],
-  syncFrequency_ms: flags["sync-frequency"],
-  fileCheckFrequency_ms: flags["file-check-frequency"],
-  maxContainerRestartPeriod_ms: restartPeriod_ms(flags["max-container-restart-period"]),
+  syncFrequencyMs: flags["sync-frequency"],
+  fileCheckFrequencyMs: flags["file-check-frequency"],
+  maxContainerRestartPeriodMs: restartPeriodMs(flags["max-container-restart-period"]),
   starts: {
     dir: flags["parallel-starts-dir"],
     count: flags["parallel-starts"] || startsFor(availableParallelism()),
-    limit_ms: flags["runtime-request-timeout"],
+    limitMs: flags["runtime-request-timeout"],
   },
   logRotation: {
-    max_bytes: bytes(flags["container-log-max-size"]),
+    maxBytes: bytes(flags["container-log-max-size"]),
     maxFiles: Math.max(2, flags["container-log-max-files"]),
-    period_ms: flags["container-log-monitor-interval"],
+    periodMs: flags["container-log-monitor-interval"],
   },
   cgroupRoot: flags["cgroup-root"],
   nodeCgroup: flags["node-cgroup"] || undefined,
@@ -123,10 +123,10 @@ const imageSettings = (flags: KubeletFlags) => ({
     allowlist: flags["preloaded-images-verification-allowlist"],
   },
   imageCollection: {
-    high_percent: flags["image-gc-high-threshold"],
-    low_percent: flags["image-gc-low-threshold"],
-    minAge_ms: flags["minimum-image-ttl-duration"],
-    maxAge_ms: flags["maximum-image-ttl-duration"],
+    highPercent: flags["image-gc-high-threshold"],
+    lowPercent: flags["image-gc-low-threshold"],
+    minAgeMs: flags["minimum-image-ttl-duration"],
+    maxAgeMs: flags["maximum-image-ttl-duration"],
   },
 });
 
@@ -144,12 +144,12 @@ async function serverSettings(flags: KubeletFlags, deps: BaseDeps, nodeName: str
     healthzPort: flags["healthz-port"],
     authentication: {
       anonymous: flags["anonymous-auth"],
-      webhook: { enabled: flags["authentication-token-webhook"], cacheTTL_ms: flags["authentication-token-webhook-cache-ttl"] },
+      webhook: { enabled: flags["authentication-token-webhook"], cacheTTLMs: flags["authentication-token-webhook-cache-ttl"] },
     },
     authorization: {
       mode: oneOf("authorization-mode", flags["authorization-mode"], ["AlwaysAllow", "Webhook"]),
-      authorizedTTL_ms: flags["authorization-webhook-cache-authorized-ttl"],
-      unauthorizedTTL_ms: flags["authorization-webhook-cache-unauthorized-ttl"],
+      authorizedTTLMs: flags["authorization-webhook-cache-authorized-ttl"],
+      unauthorizedTTLMs: flags["authorization-webhook-cache-unauthorized-ttl"],
     },
     tls: { ...pair, clientCA: flags["client-ca-file"] ? readFile(flags["client-ca-file"]) : undefined },
   };
@@ -162,7 +162,7 @@ function oneOf<const T extends string>(flag: string, text: string, known: readon
 }
 
 /** Checks the period against upstream's limits. @throws FlagError */
-function restartPeriod_ms(period_ms: number): number {
-  if (period_ms >= 1_000 && period_ms <= 300_000) return period_ms;
+function restartPeriodMs(periodMs: number): number {
+  if (periodMs >= 1_000 && periodMs <= 300_000) return periodMs;
   throw new FlagError('invalid argument for "--max-container-restart-period" flag: must be between 1s and 300s');
 }

@@ -16,7 +16,7 @@ export interface ContainerSetting extends SecuritySetting {
   cdiDevices: readonly string[];
   imageRef: string;
   restartCount: number;
-  node: { memory_bytes: number; oomScoreAdjMin: number };
+  node: { memoryBytes: number; oomScoreAdjMin: number };
 }
 
 /**

@@ -64,7 +64,7 @@ test("a pod's sandbox includes the host ports of sidecars and the privileges of 
 
 test("the runtime gets the image name in addition to its ID, so that the pod's status can report it", () => {
   const c = { name: "c", image: "web:1" } as Container;
-  const node = { memory_bytes: 4 * 2 ** 30, oomScoreAdjMin: 0 };
+  const node = { memoryBytes: 4 * 2 ** 30, oomScoreAdjMin: 0 };
   const rest = {
     env: new Map(),
     mounts: [],
@@ -84,7 +84,7 @@ test("the runtime gets the image name in addition to its ID, so that the pod's s
 test("cpu and memory are converted to cgroup settings", () => {
   const of = (resources: object) => {
     const c = { name: "c", resources } as Container;
-    const r = linuxResources(pod({ containers: [c] }), c, { memory_bytes: 4 * 2 ** 30, oomScoreAdjMin: 0 });
+    const r = linuxResources(pod({ containers: [c] }), c, { memoryBytes: 4 * 2 ** 30, oomScoreAdjMin: 0 });
     return [r.cpuShares, r.cpuQuota, r.memoryLimitInBytes, r.oomScoreAdj];
   };
   assert.deepEqual(of({}), [2, 0, 0, 1000]);

@@ -22,8 +22,8 @@ export function parseResolvConf(text: string): ResolvConf {
 }
 
 /** resolv.conf allows three name servers, and Kubernetes allows 32 search domains for a pod. */
-const SERVERS_MAX = 3;
-const SEARCHES_MAX = 32;
+const MAX_SERVERS = 3;
+const MAX_SEARCHES = 32;
 
 /**
  * Returns the contents of a pod's resolv.conf, which depend on its dnsPolicy and dnsConfig.
@@ -45,8 +45,8 @@ export function podDns(
   };
   const allServers = unique([...base.servers, ...(extra?.nameservers ?? [])]);
   const allSearches = unique([...base.searches, ...(extra?.searches ?? [])]);
-  const servers = atMost(SERVERS_MAX, allServers, "Nameserver", "nameservers", "nameserver");
-  const searches = atMost(SEARCHES_MAX, allSearches, "Search Line", "search paths", "search");
+  const servers = atMost(MAX_SERVERS, allServers, "Nameserver", "nameservers", "nameserver");
+  const searches = atMost(MAX_SEARCHES, allSearches, "Search Line", "search paths", "search");
   const options = new Map(base.options.map((o) => [o.split(":")[0], o]));
   for (const o of extra?.options ?? []) if (o.name) options.set(o.name, o.value ? `${o.name}:${o.value}` : o.name);
   return { servers, searches, options: [...options.values()] };

@@ -37,7 +37,7 @@ export function hostnameOf(pod: Pod, nodeName: string, clusterDomain: string): {
 }
 
 /** The longest hostname that the kernel allows. */
-const KERNEL_HOSTNAME_MAX = 64;
+const MAX_KERNEL_HOSTNAME = 64;
 
 /**
  * Returns the hostname that the runtime sets in the pod: the short name, unless the pod sets setHostnameAsFQDN. A hostNetwork pod gets none
@@ -47,7 +47,7 @@ export function kernelHostname(pod: Pod, { hostname, domain }: ReturnType<typeof
   if (pod.spec?.hostNetwork) return "";
   if (!pod.spec?.setHostnameAsFQDN || !domain) return hostname;
   const full = `${hostname}.${domain}`;
-  if (full.length <= KERNEL_HOSTNAME_MAX) return full;
-  const why = `FQDN ${full} is too long (${KERNEL_HOSTNAME_MAX} characters is the max, ${full.length} characters requested)`;
+  if (full.length <= MAX_KERNEL_HOSTNAME) return full;
+  const why = `FQDN ${full} is too long (${MAX_KERNEL_HOSTNAME} characters is the max, ${full.length} characters requested)`;
   throw new Error(`failed to construct FQDN from pod hostname and cluster domain, ${why}`);
 }

@@ -6,18 +6,18 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
 
 /** File names have at most 255 bytes. */
-const NAME_LENGTH_MAX = 255 - ".log".length;
+const MAX_NAME_LENGTH = 255 - ".log".length;
 
 /** Returns the directory of the links, and how those of a pod begin. @param podLogs <pod logs>/<namespace>_<pod>_<uid> */
 function linksOf(podLogs: string): { directory: string; prefix: string } {
   const [namespace, pod] = basename(podLogs).split("_");
-  return { directory: join(podLogs, "../../containers"), prefix: `${pod}_${namespace}_`.slice(0, NAME_LENGTH_MAX) };
+  return { directory: join(podLogs, "../../containers"), prefix: `${pod}_${namespace}_`.slice(0, MAX_NAME_LENGTH) };
 }
 
 /** Links <pod>_<namespace>_<container>-<id>.log to a container's log. The link is relative, so it works wherever /var/log is mounted. */
 export async function linkLog(log: string, containerId: string): Promise<void> {
   const { directory, prefix } = linksOf(dirname(dirname(log)));
-  const name = `${prefix}${basename(dirname(log))}-${containerId}`.slice(0, NAME_LENGTH_MAX);
+  const name = `${prefix}${basename(dirname(log))}-${containerId}`.slice(0, MAX_NAME_LENGTH);
   await symlink(relative(directory, log), join(directory, `${name}.log`)).catch(ignoreErrorCodes("ENOENT", "EEXIST"));
 }
 

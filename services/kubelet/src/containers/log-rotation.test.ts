@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-const SETTINGS = { max_bytes: 10, maxFiles: 3, period_ms: 10_000 };
+const SETTINGS = { maxBytes: 10, maxFiles: 3, periodMs: 10_000 };
 const line = (text: string) => `2026-01-02T15:04:05.000000000Z stdout F ${text}\n`;
 
 test("a large log is renamed and opened again; older ones are compressed, and the oldest removed", async () => {

@@ -9,10 +9,10 @@ import type { Runtime } from "../cri/runtime.ts";
 import { messageOf } from "../errors.ts";
 
 export interface LogRotationSettings {
-  max_bytes: number;
+  maxBytes: number;
   /** The number of files for each container, including the one that is written. */
   maxFiles: number;
-  period_ms: number;
+  periodMs: number;
 }
 
 interface Deps {
@@ -32,7 +32,7 @@ interface Deps {
  */
 export async function runLogRotation(deps: Deps, settings: LogRotationSettings, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    await sleep(deps.clock, settings.period_ms, signal);
+    await sleep(deps.clock, settings.periodMs, signal);
     if (signal.aborted) return;
     const running = deps.podCache.known().flatMap((pod) => pod.containers.filter((c) => c.state === "running" && c.logPath !== ""));
     for (const { id, name, logPath } of running) {
@@ -50,7 +50,7 @@ export async function rotateIfLarge(
   path: string,
 ): Promise<void> {
   const file = lstatSync(path, { throwIfNoEntry: false });
-  if (!file?.isFile() || file.size < settings.max_bytes) return;
+  if (!file?.isFile() || file.size < settings.maxBytes) return;
   await removeAndCompress(path, settings.maxFiles - 2);
   const rotated = `${path}.${timestamp(clock.now())}`;
   await rename(path, rotated);
@@ -81,4 +81,4 @@ async function compress(path: string): Promise<void> {
 }
 
 /** Returns a time such as "20260102-150405". */
-const timestamp = (now_ms: number): string => new Date(now_ms).toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-");
+const timestamp = (nowMs: number): string => new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-");

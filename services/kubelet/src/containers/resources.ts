@@ -12,10 +12,10 @@ import * as cri from "@flotilla/rpc/cri";
 import { isSidecar, isStaticPod, type Pod } from "../pods/pod.ts";
 import { bytes, milliCpu } from "../pods/quantity.ts";
 
-const SHARES_MIN = 2;
-const SHARES_MAX = 262_144;
+const MIN_SHARES = 2;
+const MAX_SHARES = 262_144;
 const QUOTA_PERIOD_US = 100_000;
-const QUOTA_MIN_US = 1_000;
+const MIN_QUOTA_US = 1_000;
 
 type Quantities = Record<string, string>;
 
@@ -26,12 +26,12 @@ type Quantities = Record<string, string>;
 export function linuxResources(
   pod: Pod,
   container: Container,
-  node: { memory_bytes: number; oomScoreAdjMin: number },
+  node: { memoryBytes: number; oomScoreAdjMin: number },
 ): cri.LinuxContainerResources {
   const { requests = {}, limits = {} } = container.resources ?? {};
   const { cpu, memory } = pod.spec?.resources?.limits ?? {};
   const inherited = { ...(cpu ? { cpu } : {}), ...(memory ? { memory } : {}) };
-  const oom = Math.max(node.oomScoreAdjMin, oomScoreAdj(pod, container, node.memory_bytes));
+  const oom = Math.max(node.oomScoreAdjMin, oomScoreAdj(pod, container, node.memoryBytes));
   return { ...cgroupSettings(requests, { ...inherited, ...limits }), oomScoreAdj: oom };
 }
 
@@ -62,9 +62,9 @@ export function cgroupSettings(requests: Quantities, limits: Quantities): cri.Li
   const shareMilli = "cpu" in requests ? milliCpu(requests["cpu"]) : milliCpu(limits["cpu"]);
   const limitMilli = milliCpu(limits["cpu"]);
   return cri.LinuxContainerResources.create({
-    cpuShares: Math.min(SHARES_MAX, Math.max(SHARES_MIN, Math.floor((shareMilli * 1024) / 1000))),
+    cpuShares: Math.min(MAX_SHARES, Math.max(MIN_SHARES, Math.floor((shareMilli * 1024) / 1000))),
     ...(limitMilli > 0
-      ? { cpuPeriod: QUOTA_PERIOD_US, cpuQuota: Math.max(QUOTA_MIN_US, Math.floor((limitMilli * QUOTA_PERIOD_US) / 1000)) }
+      ? { cpuPeriod: QUOTA_PERIOD_US, cpuQuota: Math.max(MIN_QUOTA_US, Math.floor((limitMilli * QUOTA_PERIOD_US) / 1000)) }
       : {}),
     memoryLimitInBytes: bytes(limits["memory"]),
   });
@@ -74,7 +74,7 @@ export function cgroupSettings(requests: Quantities, limits: Quantities): cri.Li
  * Returns the container's oom_score_adj. If memory runs out, the kernel kills the processes with the highest values first: those
  * of BestEffort pods, then Burstable, then Guaranteed ones.
  */
-export function oomScoreAdj(pod: Pod, container: Container, memory_bytes: number): number {
+export function oomScoreAdj(pod: Pod, container: Container, memoryBytes: number): number {
   const priority = pod.spec?.priorityClassName;
   if (priority === "system-node-critical") return -997;
   switch (podQosClass(pod.spec)) {
@@ -86,14 +86,14 @@ export function oomScoreAdj(pod: Pod, container: Container, memory_bytes: number
       const requestOf = (one: Container) => bytes(one.resources?.requests?.["memory"]);
       // A sidecar lives at least as long as the containers that need it, so it is protected like the least protected of them.
       const smallest = isSidecar(container) ? Math.min(...pod.spec.containers.map(requestOf)) : 0;
-      const request = Math.max(requestOf(container), smallest) + sharedRequest_bytes(pod);
-      return Math.min(999, Math.max(3, 1000 - Math.floor((1000 * request) / memory_bytes)));
+      const request = Math.max(requestOf(container), smallest) + sharedRequestBytes(pod);
+      return Math.min(999, Math.max(3, 1000 - Math.floor((1000 * request) / memoryBytes)));
     }
   }
 }
 
 /** Returns a container's share of the memory that the pod requests in addition to its containers' requests, in bytes. */
-function sharedRequest_bytes({ spec }: Pod): number {
+function sharedRequestBytes({ spec }: Pod): number {
   const podLevel = bytes(spec.resources?.requests?.["memory"]);
   const rest = podLevel - bytes(containerResources(spec, "requests")["memory"]);
   return rest > 0 ? Math.floor(rest / spec.containers.length) : 0;

@@ -6,7 +6,7 @@ import type { Runtime } from "./runtime.ts";
 /** A stream that has been open for this time is reliable. Before, the runtime may still reject it. */
 const MIN_STREAM_AGE_MS = 1_000;
 
-type State = { kind: "open"; since_ms: number } | { kind: "closed" } | { kind: "unsupported" };
+type State = { kind: "open"; sinceMs: number } | { kind: "closed" } | { kind: "unsupported" };
 
 /** Receives container exit events from the runtime (CRI's GetContainerEvents, KEP-3386). The kubelet causes all other events itself. */
 export class ExitEvents {
@@ -33,11 +33,11 @@ export class ExitEvents {
   }
 
   private isEstablished(): boolean {
-    return this.state.kind === "open" && this.deps.clock.monotonic() - this.state.since_ms >= MIN_STREAM_AGE_MS;
+    return this.state.kind === "open" && this.deps.clock.monotonic() - this.state.sinceMs >= MIN_STREAM_AGE_MS;
   }
 
   private async open(): Promise<void> {
-    this.state = { kind: "open", since_ms: this.deps.clock.monotonic() };
+    this.state = { kind: "open", sinceMs: this.deps.clock.monotonic() };
     try {
       await this.deps.runtime.watchContainers((event) => {
         if (event.containerEventType === ContainerEventType.CONTAINER_STOPPED_EVENT) this.waiting.abort();

@@ -113,7 +113,7 @@ const containerCalls = (group: RuntimeGroup): Pick<Runtime, ContainerCalls> => (
     return id;
   },
   startContainer: async (id) => (await group.owner(id)).startContainer(id),
-  stopContainer: async (id, timeout_s) => (await group.owner(id)).stopContainer(id, timeout_s),
+  stopContainer: async (id, timeoutSeconds) => (await group.owner(id)).stopContainer(id, timeoutSeconds),
   removeContainer: async (id) => {
     await (await group.owner(id)).removeContainer(id);
     group.containers.delete(id);
@@ -128,7 +128,7 @@ const containerCalls = (group: RuntimeGroup): Pick<Runtime, ContainerCalls> => (
 });
 
 const streamCalls = (group: RuntimeGroup): Pick<Runtime, "execSync" | "exec" | "attach" | "portForward"> => ({
-  execSync: async (id, command, timeout_s) => (await group.owner(id)).execSync(id, command, timeout_s),
+  execSync: async (id, command, timeoutSeconds) => (await group.owner(id)).execSync(id, command, timeoutSeconds),
   exec: async (request) => (await group.owner(request.containerId)).exec(request),
   attach: async (request) => (await group.owner(request.containerId)).attach(request),
   portForward: async (sandboxId, ports) => (await group.owner(sandboxId)).portForward(sandboxId, ports),

@@ -16,7 +16,7 @@ export interface ObservedSandbox {
   id: string;
   attempt: number;
   ready: boolean;
-  createdAt_ms: number;
+  createdAtMs: number;
   /** Empty in the host network, and as long as the sandbox has no address. */
   ips: string[];
 }
@@ -27,9 +27,9 @@ export interface ObservedContainer {
   sandboxId: string;
   restartCount: number;
   state: "created" | "running" | "exited" | "unknown";
-  createdAt_ms: number;
-  startedAt_ms: number;
-  finishedAt_ms: number;
+  createdAtMs: number;
+  startedAtMs: number;
+  finishedAtMs: number;
   exitCode: number;
   reason: string;
   message: string;
@@ -76,9 +76,9 @@ export function observedContainer(listed: cri.Container, detail: cri.ContainerSt
     sandboxId: listed.podSandboxId,
     restartCount: Number(annotations[ANNOTATION.restartCount] ?? listed.metadata?.attempt ?? 0),
     state: containerState(detail.state),
-    createdAt_ms: ms(detail.createdAt),
-    startedAt_ms: ms(detail.startedAt),
-    finishedAt_ms: ms(detail.finishedAt),
+    createdAtMs: ms(detail.createdAt),
+    startedAtMs: ms(detail.startedAt),
+    finishedAtMs: ms(detail.finishedAt),
     exitCode: detail.exitCode,
     reason: detail.reason,
     message: detail.message,

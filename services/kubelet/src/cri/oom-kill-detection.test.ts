@@ -8,7 +8,7 @@ import type { Runtime } from "./runtime.ts";
 /** A runtime that reports an OOM kill only 200 ms after the container's exit. */
 function lateRuntime(exitCode = 137) {
   const clock = new FakeClock();
-  const ended_ms = clock.now();
+  const endedMs = clock.now();
   let requested = 0;
   const containerStatus = async (id: string) => {
     requested++;
@@ -16,8 +16,8 @@ function lateRuntime(exitCode = 137) {
       id,
       state: cri.ContainerState.CONTAINER_EXITED,
       exitCode,
-      reason: clock.now() - ended_ms >= 200 ? "OOMKilled" : "Error",
-      finishedAt: `${ended_ms}000000`,
+      reason: clock.now() - endedMs >= 200 ? "OOMKilled" : "Error",
+      finishedAt: `${endedMs}000000`,
     });
   };
   const runtime = withOomKillDetection({ containerStatus, stopContainer: async () => {} } as unknown as Runtime, clock);

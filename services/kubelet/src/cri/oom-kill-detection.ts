@@ -9,7 +9,7 @@ const KILLED = 137;
 const RECENT_MS = 1_000;
 const OOM_EVENT_DELAY_MS = 300;
 /** How many containers stopped by the kubelet are remembered. Their exit only matters for one second. */
-const STOPPED_MAX = 1_000;
+const MAX_STOPPED = 1_000;
 
 /**
  * Waits for a late OOM event. containerd receives a container's exit event and OOM event in any order. The kubelet reads the status only
@@ -25,10 +25,10 @@ export function withOomKillDetection(runtime: Runtime, clock: Clock): Runtime {
     clock.now() - ms(finishedAt) < RECENT_MS;
   return {
     ...runtime,
-    stopContainer(id, timeout_s) {
-      if (stopped.size === STOPPED_MAX) stopped.delete(stopped.values().next().value!);
+    stopContainer(id, timeoutSeconds) {
+      if (stopped.size === MAX_STOPPED) stopped.delete(stopped.values().next().value!);
       stopped.add(id);
-      return runtime.stopContainer(id, timeout_s);
+      return runtime.stopContainer(id, timeoutSeconds);
     },
     async containerStatus(id) {
       const status = await runtime.containerStatus(id);

@@ -24,14 +24,14 @@ export interface PlegDeps {
 export async function runPleg(
   deps: PlegDeps,
   changed: (uid: string) => void,
-  relisted: (healthy: boolean, took_ms: number) => void,
+  relisted: (healthy: boolean, tookMs: number) => void,
   signal: AbortSignal,
-  eventedPeriod_ms = EVENTED_PERIOD_MS,
+  eventedPeriodMs = EVENTED_PERIOD_MS,
 ): Promise<void> {
   const events = new ExitEvents(deps, signal);
   let healthy = true;
   while (!signal.aborted) {
-    const started_ms = deps.clock.monotonic();
+    const startedMs = deps.clock.monotonic();
     const event = events.next();
     const evented = events.reliable();
     try {
@@ -41,8 +41,8 @@ export async function runPleg(
       if (healthy) deps.log.warn("container runtime is not responding", { error });
       healthy = false;
     }
-    relisted(healthy, deps.clock.monotonic() - started_ms);
-    const period_ms = !healthy ? UNHEALTHY_PERIOD_MS : evented ? eventedPeriod_ms : RELIST_PERIOD_MS;
-    await sleep(deps.clock, period_ms, signal, event);
+    relisted(healthy, deps.clock.monotonic() - startedMs);
+    const periodMs = !healthy ? UNHEALTHY_PERIOD_MS : evented ? eventedPeriodMs : RELIST_PERIOD_MS;
+    await sleep(deps.clock, periodMs, signal, event);
   }
 }

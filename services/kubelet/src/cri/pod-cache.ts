@@ -17,7 +17,7 @@ import type { Runtime } from "./runtime.ts";
 interface Cached {
   pod: ObservedPod;
   /** The start of the observation. Everything that was done before is included. */
-  at_ms: number;
+  atMs: number;
 }
 
 /**
@@ -34,7 +34,7 @@ export class PodCache {
   private readonly addresses = new Map<string, string[]>();
   /** When each pod was found to be removed, so that an older observation doesn't resurrect it. */
   private readonly emptied = new Map<string, number>();
-  private relisted_ms = Number.NEGATIVE_INFINITY;
+  private relistedMs = Number.NEGATIVE_INFINITY;
 
   constructor(runtime: Runtime, clock: Clock) {
     this.runtime = runtime;
@@ -49,10 +49,10 @@ export class PodCache {
     return this.pods.get(uid)?.pod;
   }
 
-  /** Returns the state of a pod at `since_ms` (monotonic) or later. */
-  async get(uid: string, since_ms: number): Promise<ObservedPod> {
+  /** Returns the state of a pod at `sinceMs` (monotonic) or later. */
+  async get(uid: string, sinceMs: number): Promise<ObservedPod> {
     const cached = this.pods.get(uid);
-    if ((cached?.at_ms ?? this.relisted_ms) > since_ms) return cached?.pod ?? emptyObservation(uid);
+    if ((cached?.atMs ?? this.relistedMs) > sinceMs) return cached?.pod ?? emptyObservation(uid);
     return this.observe(uid);
   }
 
@@ -60,9 +60,9 @@ export class PodCache {
    * Reads the state of a pod for its worker. Since the worker knows the changes then, the next relist doesn't report them again.
    */
   async observe(uid: string): Promise<ObservedPod> {
-    const at_ms = this.clock.monotonic();
+    const atMs = this.clock.monotonic();
     const pod = await this.fetch(uid);
-    this.store(uid, pod, at_ms);
+    this.store(uid, pod, atMs);
     return pod;
   }
 
@@ -75,39 +75,39 @@ export class PodCache {
 
   /** Reads the state of all pods. Returns the UIDs of those that have changed since the last observation. */
   async relist(): Promise<string[]> {
-    const at_ms = this.clock.monotonic();
+    const atMs = this.clock.monotonic();
     const [sandboxes, containers] = await Promise.all([this.runtime.listPodSandboxes(), this.runtime.listContainers()]);
     const groups = group(sandboxes, containers);
     const changed: string[] = [];
     for (const [uid, found] of groups) {
       const cached = this.pods.get(uid);
       if (cached && fingerprint(cached.pod) === listedFingerprint(found)) {
-        if (cached.at_ms < at_ms) cached.at_ms = at_ms;
+        if (cached.atMs < atMs) cached.atMs = atMs;
         continue;
       }
       const pod = await this.assemble(uid, found.sandboxes, found.containers);
-      if (this.store(uid, pod, at_ms)) changed.push(uid);
+      if (this.store(uid, pod, atMs)) changed.push(uid);
     }
     for (const [uid, cached] of this.pods) {
-      if (groups.has(uid) || cached.at_ms > at_ms) continue;
+      if (groups.has(uid) || cached.atMs > atMs) continue;
       this.pods.delete(uid);
       changed.push(uid);
     }
-    this.relisted_ms = at_ms;
-    for (const [uid, emptied_ms] of this.emptied) if (emptied_ms < at_ms) this.emptied.delete(uid);
+    this.relistedMs = atMs;
+    for (const [uid, emptiedMs] of this.emptied) if (emptiedMs < atMs) this.emptied.delete(uid);
     this.prune(sandboxes, containers);
     return changed;
   }
 
-  private store(uid: string, pod: ObservedPod, at_ms: number): boolean {
+  private store(uid: string, pod: ObservedPod, atMs: number): boolean {
     const cached = this.pods.get(uid);
-    if (cached && cached.at_ms > at_ms) return false;
+    if (cached && cached.atMs > atMs) return false;
     if (pod.sandboxes.length + pod.containers.length === 0) {
-      this.emptied.set(uid, at_ms);
+      this.emptied.set(uid, atMs);
       return this.pods.delete(uid);
     }
-    if ((this.emptied.get(uid) ?? Number.NEGATIVE_INFINITY) > at_ms) return false;
-    this.pods.set(uid, { pod, at_ms });
+    if ((this.emptied.get(uid) ?? Number.NEGATIVE_INFINITY) > atMs) return false;
+    this.pods.set(uid, { pod, atMs });
     return true;
   }
 
@@ -119,10 +119,10 @@ export class PodCache {
     const labels = sandboxes[0]?.labels ?? containers[0]?.labels ?? {};
     return {
       ...emptyObservation(uid, labels[LABEL.podName], labels[LABEL.podNamespace]),
-      sandboxes: observedSandboxes.sort((a, b) => b.attempt - a.attempt || b.createdAt_ms - a.createdAt_ms),
+      sandboxes: observedSandboxes.sort((a, b) => b.attempt - a.attempt || b.createdAtMs - a.createdAtMs),
       containers: observedContainers
         .filter((c) => c !== undefined)
-        .sort((a, b) => b.restartCount - a.restartCount || b.createdAt_ms - a.createdAt_ms),
+        .sort((a, b) => b.restartCount - a.restartCount || b.createdAtMs - a.createdAtMs),
     };
   }
 
@@ -138,7 +138,7 @@ export class PodCache {
       id: listed.id,
       attempt: listed.metadata?.attempt ?? 0,
       ready,
-      createdAt_ms: ms(listed.createdAt),
+      createdAtMs: ms(listed.createdAt),
       ips: this.addresses.get(listed.id) ?? [],
     };
   }

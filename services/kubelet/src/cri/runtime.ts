@@ -20,8 +20,8 @@ export interface Runtime {
   listPodSandboxes(labels?: Record<string, string>): Promise<cri.PodSandbox[]>;
   createContainer(sandboxId: string, config: cri.ContainerConfig, sandboxConfig: cri.PodSandboxConfig): Promise<string>;
   startContainer(id: string): Promise<void>;
-  /** Stops a container and resolves when it has exited. It gets SIGKILL after `timeout_s` seconds. */
-  stopContainer(id: string, timeout_s: number): Promise<void>;
+  /** Stops a container and resolves when it has exited. It gets SIGKILL after `timeoutSeconds` seconds. */
+  stopContainer(id: string, timeoutSeconds: number): Promise<void>;
   removeContainer(id: string): Promise<void>;
   /** Updates the pod-level cgroup limits. */
   updatePodSandboxResources(id: string, resources: cri.LinuxContainerResources): Promise<void>;
@@ -39,7 +39,7 @@ export interface Runtime {
    */
   watchContainers(onEvent: (event: cri.ContainerEventResponse) => void, signal: AbortSignal): Promise<never>;
   /** Runs a command in a container and waits for it to exit. A timeout of 0 means no timeout. */
-  execSync(id: string, command: string[], timeout_s: number): Promise<cri.ExecSyncResponse>;
+  execSync(id: string, command: string[], timeoutSeconds: number): Promise<cri.ExecSyncResponse>;
   /** These three calls return a URL of the runtime's streaming server. */
   exec(request: cri.ExecRequest): Promise<string>;
   attach(request: cri.AttachRequest): Promise<string>;
@@ -59,13 +59,13 @@ export interface Runtime {
 
 /**
  * Connects to a runtime at a gRPC address such as "unix:///run/cri.sock", and reconnects automatically.
- * @param limit_ms the default timeout; image pulls and container starts and stops have their own
+ * @param limitMs the default timeout; image pulls and container starts and stops have their own
  */
-export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number, tracer?: Tracer): Runtime {
+export function connectRuntime(endpoint: string, clock: Clock, limitMs: number, tracer?: Tracer): Runtime {
   const channel = new Channel(endpoint, { clock, tracer });
   const runtime = cri.RuntimeServiceService;
   const images = cri.ImageServiceService;
-  const call = <Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms = limit_ms) => channel.call(method, request, { timeout_ms });
+  const call = <Q, R>(method: UnaryMethod<Q, R>, request: Q, timeoutMs = limitMs) => channel.call(method, request, { timeoutMs });
   /** Makes a call without a timeout. */
   const start = <Q, R>(method: UnaryMethod<Q, R>, request: Q, signal?: AbortSignal) => channel.call(method, request, { signal });
   const labelled = (labelSelector: Record<string, string>) => ({ id: "", state: undefined, labelSelector, podSandboxId: "" });
@@ -87,8 +87,8 @@ export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number,
     createContainer: async (podSandboxId, config, sandboxConfig) =>
       (await start(runtime.createContainer, { podSandboxId, config, sandboxConfig })).containerId,
     startContainer: async (containerId) => void (await start(runtime.startContainer, { containerId })),
-    stopContainer: async (containerId, timeout_s) =>
-      void (await call(runtime.stopContainer, { containerId, timeout: timeout_s }, timeout_s * 1000 + limit_ms)),
+    stopContainer: async (containerId, timeoutSeconds) =>
+      void (await call(runtime.stopContainer, { containerId, timeout: timeoutSeconds }, timeoutSeconds * 1000 + limitMs)),
     removeContainer: async (containerId) => void (await call(runtime.removeContainer, { containerId })),
     updateContainerResources: async (containerId, linux) =>
       void (await call(runtime.updateContainerResources, { containerId, linux, windows: undefined, annotations: {} })),
@@ -103,9 +103,9 @@ export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number,
       for await (const event of channel.replies(runtime.getContainerEvents, {}, { signal })) onEvent(event);
       throw new RpcError(Code.UNAVAILABLE, "the runtime closed the event stream");
     },
-    execSync: (containerId, cmd, timeout_s) =>
-      timeout_s > 0
-        ? call(runtime.execSync, { containerId, cmd, timeout: timeout_s }, timeout_s * 1000 + 5_000)
+    execSync: (containerId, cmd, timeoutSeconds) =>
+      timeoutSeconds > 0
+        ? call(runtime.execSync, { containerId, cmd, timeout: timeoutSeconds }, timeoutSeconds * 1000 + 5_000)
         : start(runtime.execSync, { containerId, cmd, timeout: 0 }),
     exec: async (request) => (await call(runtime.exec, request)).url,
     attach: async (request) => (await call(runtime.attach, request)).url,

@@ -214,7 +214,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a larger volume is expanded while a pod uses it, or at the next mount if the driver needs this", async (t) => {
-    const k = await setUp(t, false, { syncFrequency_ms: 100 });
+    const k = await setUp(t, false, { syncFrequencyMs: 100 });
     let rejection: object | undefined;
     const before = (call: string) => {
       if (call === "expand" && rejection) throw rejection;
@@ -263,7 +263,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a claim reports that the driver can't expand its volume to this size", async (t) => {
-    const k = await setUp(t, false, { syncFrequency_ms: 100 });
+    const k = await setUp(t, false, { syncFrequencyMs: 100 });
     const before = (call: string) => {
       if (call === "expand") throw { code: 11, message: "too large" };
     };

@@ -71,6 +71,6 @@ export class CsiDriver {
   private call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
     const paths = Object.entries(request as Record<string, unknown>).filter(([field, path]) => PATHS.has(field) && path !== "");
     const named = Object.fromEntries(paths.map(([field, path]) => [field, this.toDriverPath(path as string)]));
-    return this.channel.call(method, { ...request, ...named }, { timeout_ms: CALL_TIMEOUT_MS });
+    return this.channel.call(method, { ...request, ...named }, { timeoutMs: CALL_TIMEOUT_MS });
   }
 }

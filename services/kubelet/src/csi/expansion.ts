@@ -23,7 +23,7 @@ type Use = Pick<CsiVolumeSpec, "name" | "driver" | "handle" | "size" | "readOnly
 export interface Expander {
   /** Whether the volume needs node-side expansion. */
   expands(): Promise<boolean>;
-  expand(size_bytes: number): Promise<unknown>;
+  expand(sizeBytes: number): Promise<unknown>;
   /** Whether this error from `expand` is final, so the expansion has definitely failed. */
   isFinal(error: unknown): boolean;
 }

@@ -20,15 +20,15 @@ interface Deps {
  * nodeAllocatableUpdatePeriodSeconds, if its CSIDriver sets that.
  */
 export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateLimit: report }: Deps, signal: AbortSignal): Promise<void> {
-  const queried_ms = new Map<string, number>();
+  const queriedMs = new Map<string, number>();
   while (!signal.aborted) {
     await sleep(clock, POLL_INTERVAL_MS, signal);
     for (const [name, driver] of drivers()) {
       try {
-        const period_seconds = (await csiDriver(name))?.spec?.nodeAllocatableUpdatePeriodSeconds;
-        const now_ms = clock.monotonic();
-        if (!period_seconds || now_ms - (queried_ms.get(name) ?? Number.NEGATIVE_INFINITY) < Number(period_seconds) * 1_000) continue;
-        queried_ms.set(name, now_ms);
+        const periodSeconds = (await csiDriver(name))?.spec?.nodeAllocatableUpdatePeriodSeconds;
+        const nowMs = clock.monotonic();
+        if (!periodSeconds || nowMs - (queriedMs.get(name) ?? Number.NEGATIVE_INFINITY) < Number(periodSeconds) * 1_000) continue;
+        queriedMs.set(name, nowMs);
         await report(name, driver);
       } catch (error) {
         log.debug("could not update the node's volume limit", { driver: name, why: messageOf(error) });

@@ -33,7 +33,7 @@ export interface CsiSource {
 /** Sources for what a driver may need about a pod: its secrets, and tokens of its service account. */
 export interface CsiSources {
   objects: ObjectSource;
-  token(pod: Pod, audience: string | undefined, expiration_s: number): Promise<string>;
+  token(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string>;
 }
 
 export interface CsiDeps {

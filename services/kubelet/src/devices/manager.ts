@@ -24,7 +24,7 @@ interface Resource {
   /** The NUMA topology of each device, if the plugin reports it. */
   topology?: ReadonlyMap<string, TopologyInfo | undefined>;
   /** When the plugin disconnected (monotonic). */
-  disconnected_ms?: number;
+  disconnectedMs?: number;
 }
 
 /** The public methods of the device manager. */
@@ -49,9 +49,9 @@ export class DeviceManager {
     this.deps = deps;
     this.dir = dir;
     this.allocations = new Allocations(new Checkpoint(join(dir, CHECKPOINT)));
-    const stopped_ms = deps.clock.monotonic();
+    const stoppedMs = deps.clock.monotonic();
     for (const name of this.allocations.resources)
-      this.resources.set(name, { healthy: new Set(), unhealthy: new Set(), disconnected_ms: stopped_ms });
+      this.resources.set(name, { healthy: new Set(), unhealthy: new Set(), disconnectedMs: stoppedMs });
   }
 
   /**
@@ -86,7 +86,7 @@ export class DeviceManager {
     const resource: Resource = this.resources.get(resourceName) ?? { healthy: new Set(), unhealthy: new Set() };
     resource.plugin?.close();
     const plugin = new DevicePlugin(this.deps.clock, join(this.dir, endpoint), options);
-    Object.assign(resource, { plugin, disconnected_ms: undefined });
+    Object.assign(resource, { plugin, disconnectedMs: undefined });
     this.resources.set(resourceName, resource);
     this.allocations.resources.add(resourceName);
     this.allocations.save();
@@ -103,7 +103,7 @@ export class DeviceManager {
       if (resource.plugin !== plugin) return; // a new plugin has replaced this one
       this.deps.log.warn("device plugin disconnected", { resource: resourceName });
       const unhealthy = new Set([...resource.unhealthy, ...resource.healthy]);
-      Object.assign(resource, { plugin: undefined, healthy: new Set(), unhealthy, disconnected_ms: this.deps.clock.monotonic() });
+      Object.assign(resource, { plugin: undefined, healthy: new Set(), unhealthy, disconnectedMs: this.deps.clock.monotonic() });
       this.deps.changed();
     });
   }
@@ -112,8 +112,8 @@ export class DeviceManager {
   report(): { capacity: ResourceList; allocatable: ResourceList } {
     const capacity: ResourceList = {};
     const allocatable: ResourceList = {};
-    for (const [name, { healthy, unhealthy, disconnected_ms: stopped_ms }] of this.resources) {
-      const absent = stopped_ms !== undefined && this.deps.clock.monotonic() - stopped_ms > ENDPOINT_STOP_GRACE_MS;
+    for (const [name, { healthy, unhealthy, disconnectedMs: stoppedMs }] of this.resources) {
+      const absent = stoppedMs !== undefined && this.deps.clock.monotonic() - stoppedMs > ENDPOINT_STOP_GRACE_MS;
       capacity[name] = absent ? "0" : String(healthy.size + unhealthy.size);
       allocatable[name] = String(healthy.size);
     }

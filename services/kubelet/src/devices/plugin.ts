@@ -26,7 +26,7 @@ export class DevicePlugin {
 
   async allocate(devicesIDs: string[]): Promise<ContainerAllocateResponse> {
     const request = { containerRequests: [{ devicesIDs }] };
-    const { containerResponses } = await this.channel.call(DevicePluginService.allocate, request, { timeout_ms: ALLOCATE_TIMEOUT_MS });
+    const { containerResponses } = await this.channel.call(DevicePluginService.allocate, request, { timeoutMs: ALLOCATE_TIMEOUT_MS });
     return containerResponses[0] ?? { envs: {}, mounts: [], devices: [], annotations: {} };
   }
 
@@ -34,13 +34,13 @@ export class DevicePlugin {
   async prefer(availableDeviceIDs: string[], mustIncludeDeviceIDs: string[], allocationSize: number): Promise<string[]> {
     if (!this.options.getPreferredAllocationAvailable) return [];
     const request = { containerRequests: [{ availableDeviceIDs, mustIncludeDeviceIDs, allocationSize }] };
-    const reply = await this.channel.call(DevicePluginService.getPreferredAllocation, request, { timeout_ms: ALLOCATE_TIMEOUT_MS });
+    const reply = await this.channel.call(DevicePluginService.getPreferredAllocation, request, { timeoutMs: ALLOCATE_TIMEOUT_MS });
     return reply.containerResponses[0]?.deviceIDs ?? [];
   }
 
   async preStart(devicesIDs: string[]): Promise<void> {
     if (!this.options.preStartRequired) return;
-    await this.channel.call(DevicePluginService.preStartContainer, { devicesIDs }, { timeout_ms: PRE_START_TIMEOUT_MS });
+    await this.channel.call(DevicePluginService.preStartContainer, { devicesIDs }, { timeoutMs: PRE_START_TIMEOUT_MS });
   }
 
   close(): void {

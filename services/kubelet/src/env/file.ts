@@ -2,7 +2,7 @@ import { readFile, realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { parseEnvFile } from "./parse-file.ts";
 
-const FILE_BYTES_MAX = 64 * 1024;
+const MAX_FILE_BYTES = 64 * 1024;
 
 /**
  * Returns a variable from a file in a volume, or undefined if the file doesn't have it. Links to files outside of the volume are
@@ -14,6 +14,6 @@ export async function variableInFile(volume: string, path: string, key: string):
   if (!file.startsWith(`${root}/`)) throw new Error(`environment variable file ${path} is outside of its volume`);
   const found = await stat(file);
   if (!found.isFile()) throw new Error(`environment variable file ${path} is not a regular file`);
-  if (found.size > FILE_BYTES_MAX) throw new Error(`environment variable file ${path} is larger than ${FILE_BYTES_MAX} bytes`);
+  if (found.size > MAX_FILE_BYTES) throw new Error(`environment variable file ${path} is larger than ${MAX_FILE_BYTES} bytes`);
   return parseEnvFile(await readFile(file, "utf8"), key).get(key);
 }

@@ -67,7 +67,7 @@ export function rank(threshold: Threshold, usages: readonly EvictionCandidate[])
  * Returns the grace period of a pod that is evicted because of a soft threshold. The node's setting can only shorten the pod's grace
  * period.
  */
-export const softGraceOf = (pod: Pod, max_s: number): number => Math.max(1, Math.min(max_s, gracePeriodOf(pod)));
+export const softGraceOf = (pod: Pod, maxSeconds: number): number => Math.max(1, Math.min(maxSeconds, gracePeriodOf(pod)));
 
 /** Returns the message in the status of an evicted pod. */
 export function shortageMessage(threshold: Threshold, observed: Observation, { pod, memory, disk }: EvictionCandidate): string {

@@ -19,8 +19,8 @@ const memory = (available: number): Observations => new Map([["memory.available"
 
 test("flag values are parsed into thresholds", () => {
   assert.deepEqual(flags({ hard: ["memory.available<100Mi", "nodefs.available<10%", "imagefs.available<0%"] }), [
-    { signal: "memory.available", least: { value: 100 * 2 ** 20 }, grace_ms: 0 },
-    { signal: "nodefs.available", least: { fraction: 0.1 }, grace_ms: 0 },
+    { signal: "memory.available", least: { value: 100 * 2 ** 20 }, graceMs: 0 },
+    { signal: "nodefs.available", least: { fraction: 0.1 }, graceMs: 0 },
   ]);
   assert.throws(() => flags({ hard: ["luck<1"] }), /unsupported eviction signal luck/);
   assert.throws(
@@ -37,7 +37,7 @@ test("a soft threshold has a grace period, pressure persists for the transition 
     softGracePeriod: { "memory.available": "30s" },
     minimumReclaim: { "memory.available": "100" },
   });
-  const steps: [now_ms: number, available: number, pressures: number, due: number][] = [
+  const steps: [nowMs: number, available: number, pressures: number, due: number][] = [
     [0, 150, 1, 0],
     [20_000, 150, 1, 0],
     [30_000, 150, 1, 1],
@@ -47,10 +47,10 @@ test("a soft threshold has a grace period, pressure persists for the transition 
     [100_000, 300, 0, 0], // one minute after the pressure was last observed
   ];
   let state = NO_PRESSURE;
-  for (const [now_ms, available, pressures, due] of steps) {
-    const seen = evaluateThresholds(state, thresholds, memory(available), now_ms, 60_000);
+  for (const [nowMs, available, pressures, due] of steps) {
+    const seen = evaluateThresholds(state, thresholds, memory(available), nowMs, 60_000);
     state = seen.state;
-    assert.deepEqual([seen.pressures.length, seen.due.length], [pressures, due], `at ${now_ms} ms`);
+    assert.deepEqual([seen.pressures.length, seen.due.length], [pressures, due], `at ${nowMs} ms`);
   }
 });
 
@@ -136,7 +136,7 @@ let h: Awaited<ReturnType<typeof startHarness>>;
 before(async () => {
   const thresholds = flags({ hard: ["memory.available<100", "nodefs.inodesFree<100"] });
   const exec = (command: string, args: string[]) => (command === "sh" ? systemExec(command, args) : Promise.resolve(""));
-  h = await startHarness({ exec, config: { eviction: { thresholds, pressureTransition_ms: 0, softGrace_s: 0 } } });
+  h = await startHarness({ exec, config: { eviction: { thresholds, pressureTransitionMs: 0, softGraceSeconds: 0 } } });
   await eventually("the node", () => h.node());
   await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
 });

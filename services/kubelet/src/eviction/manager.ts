@@ -18,13 +18,13 @@ const PERIOD_MS = 10_000;
 const CLEAN_UP_MS = 30_000;
 const CLEAN_UP_POLL_MS = 500;
 /** The grace period of pods that are evicted because of a hard threshold or because of their own limits. */
-const HARD_GRACE_S = 1;
+const HARD_GRACE_SECONDS = 1;
 
 export interface EvictionSettings {
   thresholds: readonly Threshold[];
-  pressureTransition_ms: number;
+  pressureTransitionMs: number;
   /** The longest grace period of pods that are evicted because of a soft threshold. */
-  softGrace_s: number;
+  softGraceSeconds: number;
 }
 
 export interface EvictionDeps {
@@ -55,7 +55,7 @@ export class EvictionManager {
     this.settings = settings;
   }
 
-  async run(signal: AbortSignal, period_ms = PERIOD_MS): Promise<void> {
+  async run(signal: AbortSignal, periodMs = PERIOD_MS): Promise<void> {
     const { clock, log, runtime, rootDirectory } = this.deps.workerDeps;
     const { stats } = this.deps;
     void this.images.run(stats.disk, signal);
@@ -69,19 +69,19 @@ export class EvictionManager {
       } catch (error) {
         log.warn("eviction check failed", { error: messageOf(error) });
       }
-      await sleep(clock, period_ms, signal);
+      await sleep(clock, periodMs, signal);
     }
   }
 
   /** Checks everything once. Returns the pods that are being evicted. */
   async synchronize(observations: Observations): Promise<Pod[]> {
-    const { thresholds, pressureTransition_ms } = this.settings;
+    const { thresholds, pressureTransitionMs } = this.settings;
     const evaluation = evaluateThresholds(
       this.state,
       thresholds,
       observations,
       this.deps.workerDeps.clock.monotonic(),
-      pressureTransition_ms,
+      pressureTransitionMs,
     );
     this.state = evaluation.state;
     if (!isDeepStrictEqual(this.pressures, evaluation.pressures)) {
@@ -101,7 +101,7 @@ export class EvictionManager {
       const exceeded = overLimit(await diskUsage(this.deps.workerDeps, this.deps.stats, pod));
       if (!exceeded) continue;
       this.deps.workerDeps.metrics?.evicted(exceeded.signal);
-      evicted.push(this.evict(pod, exceeded.message, HARD_GRACE_S, false));
+      evicted.push(this.evict(pod, exceeded.message, HARD_GRACE_SECONDS, false));
     }
     return evicted;
   }
@@ -118,7 +118,12 @@ export class EvictionManager {
     const message = shortageMessage(threshold, observations.get(threshold.signal)!, first);
     this.deps.workerDeps.metrics?.evicted(threshold.signal);
     return [
-      this.evict(first.pod, message, threshold.grace_ms === 0 ? HARD_GRACE_S : softGraceOf(first.pod, this.settings.softGrace_s), true),
+      this.evict(
+        first.pod,
+        message,
+        threshold.graceMs === 0 ? HARD_GRACE_SECONDS : softGraceOf(first.pod, this.settings.softGraceSeconds),
+        true,
+      ),
     ];
   }
 
@@ -129,18 +134,18 @@ export class EvictionManager {
     return Promise.all(pods.map((pod) => diskUsage(workerDeps, stats, pod, resource === "inodes" ? "inodes" : "bytes")));
   }
 
-  private evict(pod: Pod, message: string, grace_s: number, isDisruption: boolean): Pod {
+  private evict(pod: Pod, message: string, graceSeconds: number, isDisruption: boolean): Pod {
     const { workerDeps, workers } = this.deps;
     workerDeps.log.warn("evicting pod", { pod: describePod(pod), why: message });
     workerDeps.events.emit(pod, "Warning", "Evicted", message);
-    workers.get(pod.metadata.uid)?.terminate(grace_s, { reason: "Evicted", message, disruption: isDisruption ? message : undefined });
+    workers.get(pod.metadata.uid)?.terminate(graceSeconds, { reason: "Evicted", message, disruption: isDisruption ? message : undefined });
     return pod;
   }
 
   private async waitForPodsCleanup(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
     const { workerDeps, workers } = this.deps;
-    const deadline_ms = workerDeps.clock.monotonic() + CLEAN_UP_MS;
+    const deadlineMs = workerDeps.clock.monotonic() + CLEAN_UP_MS;
     const left = () => pods.some((p) => workers.get(p.metadata.uid)?.phase.kind === "terminating");
-    while (!signal.aborted && left() && workerDeps.clock.monotonic() < deadline_ms) await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
+    while (!signal.aborted && left() && workerDeps.clock.monotonic() < deadlineMs) await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
   }
 }

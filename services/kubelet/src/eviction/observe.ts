@@ -13,7 +13,7 @@ export type Observations = ReadonlyMap<Signal, Observation>;
 /** The cgroup that contains the whole node, and the node's memory capacity. */
 interface NodeCgroup {
   path: string;
-  memory_bytes: number;
+  memoryBytes: number;
 }
 
 /** Returns the node's free resources. Those that can't be read are omitted, so no pod is evicted because of them. */
@@ -42,9 +42,9 @@ function readProc(path: string): string {
 }
 
 /** As upstream, what is available is the capacity minus the working set. */
-function cgroupMemory({ path, memory_bytes }: NodeCgroup): Observation | undefined {
+function cgroupMemory({ path, memoryBytes }: NodeCgroup): Observation | undefined {
   const usage = readUsage(path);
-  return usage && { available: Math.max(0, memory_bytes - usage.memory_bytes), capacity: memory_bytes };
+  return usage && { available: Math.max(0, memoryBytes - usage.memoryBytes), capacity: memoryBytes };
 }
 
 function hostMemory(): Observation | undefined {

@@ -23,14 +23,14 @@ export interface ThresholdEvaluation {
 
 /**
  * Evaluates the thresholds against new observations.
- * @param transition_ms how long a condition persists after its cause has cleared
+ * @param transitionMs how long a condition persists after its cause has cleared
  */
 export function evaluateThresholds(
   before: PressureState,
   thresholds: readonly Threshold[],
   observations: Observations,
-  now_ms: number,
-  transition_ms: number,
+  nowMs: number,
+  transitionMs: number,
 ): ThresholdEvaluation {
   const isCrossed = (t: Threshold): boolean => {
     const observed = observations.get(t.signal);
@@ -38,11 +38,11 @@ export function evaluateThresholds(
     const minReclaim = before.acted.has(t) && t.reclaim ? amountIn(t.reclaim, observed.capacity) : 0;
     return observed.available < amountIn(t.least, observed.capacity) + minReclaim;
   };
-  const crossed = new Map(thresholds.filter(isCrossed).map((t) => [t, before.crossed.get(t) ?? now_ms]));
+  const crossed = new Map(thresholds.filter(isCrossed).map((t) => [t, before.crossed.get(t) ?? nowMs]));
   const lastObserved = new Map(before.lastObserved);
-  for (const t of crossed.keys()) lastObserved.set(SIGNALS[t.signal].condition, now_ms);
-  for (const [condition, at_ms] of lastObserved) if (at_ms !== now_ms && now_ms - at_ms >= transition_ms) lastObserved.delete(condition);
-  const due = [...crossed].filter(([t, since_ms]) => now_ms - since_ms >= t.grace_ms).map(([t]) => t);
+  for (const t of crossed.keys()) lastObserved.set(SIGNALS[t.signal].condition, nowMs);
+  for (const [condition, atMs] of lastObserved) if (atMs !== nowMs && nowMs - atMs >= transitionMs) lastObserved.delete(condition);
+  const due = [...crossed].filter(([t, sinceMs]) => nowMs - sinceMs >= t.graceMs).map(([t]) => t);
   return {
     state: { crossed, acted: new Set(due), lastObserved },
     pressures: [...lastObserved.keys()],

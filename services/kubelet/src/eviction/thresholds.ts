@@ -22,7 +22,7 @@ export interface Threshold {
   /** Pods are evicted if less than this is available. */
   least: Amount;
   /** How long the threshold has to be crossed before pods are evicted. 0 means a hard threshold. */
-  grace_ms: number;
+  graceMs: number;
   /** Evictions continue until this much more than the threshold is available. */
   reclaim?: Amount;
 }
@@ -45,12 +45,12 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
     const least = amountOf(name, amount);
     if (("fraction" in least ? least.fraction : least.value) === 0) return []; // "0%" disables a threshold
     const reclaim = reclaims.get(signal);
-    return [{ signal, least, grace_ms: grace(signal), ...(reclaim ? { reclaim } : {}) }];
+    return [{ signal, least, graceMs: grace(signal), ...(reclaim ? { reclaim } : {}) }];
   };
   const softGrace = (signal: Signal) => {
-    const grace_ms = graces.get(signal);
-    if (grace_ms === undefined) throw new Error(`grace period must be specified for the soft eviction threshold ${signal}`);
-    return grace_ms;
+    const graceMs = graces.get(signal);
+    if (graceMs === undefined) throw new Error(`grace period must be specified for the soft eviction threshold ${signal}`);
+    return graceMs;
   };
   return [...flags.hard.flatMap((text) => parse(text, () => 0)), ...flags.soft.flatMap((text) => parse(text, softGrace))];
 }
@@ -82,9 +82,9 @@ export const amountIn = (amount: Amount, capacity: number): number =>
 /** Returns the resources that pods can't request, because they would be evicted before they could use them. */
 export function evictionReserve(thresholds: readonly Threshold[], capacity: ResourceList): ResourceList {
   const reserve: ResourceList = {};
-  for (const { signal, least, grace_ms } of thresholds) {
+  for (const { signal, least, graceMs } of thresholds) {
     const name = signal === "memory.available" || signal === "nodefs.available" ? SIGNALS[signal].resource : undefined;
-    if (name && grace_ms === 0) reserve[name] = String(amountIn(least, quantityValue(capacity[name])));
+    if (name && graceMs === 0) reserve[name] = String(amountIn(least, quantityValue(capacity[name])));
   }
   return reserve;
 }

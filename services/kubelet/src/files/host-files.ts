@@ -11,7 +11,7 @@ export interface HostFiles {
   /** Returns a file's text, or "" if it doesn't exist. */
   read(path: string): string;
   /** Returns the last bytes of a file as text. */
-  readTail(path: string, max_bytes: number): Promise<string>;
+  readTail(path: string, maxBytes: number): Promise<string>;
   /** Writes a file with exactly this mode, and creates its parent directories. */
   write(path: string, text: string, mode: number): Promise<void>;
   checkpoint<T>(path: string): Pick<Checkpoint<T>, "load" | "save">;

@@ -9,7 +9,7 @@ import { type HollowServerConfig, startHollowServer } from "./server.ts";
 import { RequestWindow } from "./window.ts";
 
 /** Enough to keep the API servers busy, and to let etcd commit many writes at once. */
-const REQUESTS_IN_FLIGHT_MAX = 64;
+const MAX_REQUESTS_IN_FLIGHT = 64;
 
 export interface HollowNodesConfig {
   /** Its user must be allowed to impersonate nodes, as an administrator is. */
@@ -47,7 +47,7 @@ export async function startHollowNodes(deps: BaseDeps & { readFile: ReadFile }, 
     random,
     logOf: nodeLoggers(clock, log),
     clientOf: connections.clientOf,
-    window: new RequestWindow(REQUESTS_IN_FLIGHT_MAX),
+    window: new RequestWindow(MAX_REQUESTS_IN_FLIGHT),
     sharedInformers,
     server: { address: listen.address, port: server.port },
     events,

@@ -9,13 +9,13 @@ export const RUN_TIME_ANNOTATION = "flotilla.dev/run-time";
 const COMPLETED: Exit = { exitCode: 0, reason: "Completed" };
 const NO_OUTPUT = Buffer.alloc(0);
 /** 24 days. Node.js runs a timer with a much longer delay at once. */
-const RUN_TIME_MS_MAX = 24 * 24 * 3_600_000;
+const MAX_RUN_TIME_MS = 24 * 24 * 3_600_000;
 
 /**
  * Returns how long a container runs, in milliseconds. As with kwok, init containers and the containers of Jobs complete at once, and all
  * others run until they are stopped. NaN means that the pod's annotation is invalid.
  */
-export function runTime_ms(pod: Pod, container: string): number {
+export function runTimeMs(pod: Pod, container: string): number {
   const init = initContainers(pod).find(({ name }) => name === container);
   if (init) return isSidecar(init) ? Number.POSITIVE_INFINITY : 0;
   const annotation = pod.metadata.annotations?.[RUN_TIME_ANNOTATION];
@@ -28,9 +28,9 @@ export const hollowContainers = (time: RuntimeTime, podOf: (uid: string) => Pod 
   images: ALL_IMAGES,
   run({ config: { labels } }, exited) {
     const pod = podOf(labels[LABEL.podUid]!);
-    const run_ms = pod ? runTime_ms(pod, labels[LABEL.containerName]!) : Number.POSITIVE_INFINITY;
-    const isValid = run_ms >= 0;
-    const timer = isValid && run_ms <= RUN_TIME_MS_MAX ? time.after(run_ms, () => exited(COMPLETED)) : undefined;
+    const runMs = pod ? runTimeMs(pod, labels[LABEL.containerName]!) : Number.POSITIVE_INFINITY;
+    const isValid = runMs >= 0;
+    const timer = isValid && runMs <= MAX_RUN_TIME_MS ? time.after(runMs, () => exited(COMPLETED)) : undefined;
     return {
       startError: isValid ? undefined : `the annotation ${RUN_TIME_ANNOTATION} must be a duration such as 30s`,
       terminate: () => exited(COMPLETED),
@@ -44,4 +44,4 @@ export const hollowContainers = (time: RuntimeTime, podOf: (uid: string) => Pod 
 
 const succeed = async () => ({ exitCode: 0, stdout: NO_OUTPUT, stderr: NO_OUTPUT });
 const ignore = () => {};
-const noUsage = () => ({ cores: 0, memory_bytes: 0 });
+const noUsage = () => ({ cores: 0, memoryBytes: 0 });

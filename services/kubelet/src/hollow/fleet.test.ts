@@ -28,16 +28,16 @@ async function setUp(t: TestContext) {
     stopped.abort();
   });
   // A pod starts without any timer, in more microtasks than the fake clock waits for.
-  const run = async (run_ms: number) => {
-    for (let left_ms = run_ms; left_ms > 0; left_ms -= 250) {
+  const run = async (runMs: number) => {
+    for (let leftMs = runMs; leftMs > 0; leftMs -= 250) {
       await setImmediate();
       clock.advance(250);
     }
     await setImmediate();
   };
-  const apply = async (faults: Partial<DesiredNodes>, run_ms: number) => {
+  const apply = async (faults: Partial<DesiredNodes>, runMs: number) => {
     fleet.apply({ pools, ...faults });
-    await run(run_ms);
+    await run(runMs);
   };
   await apply({}, 1000);
   const addPod = (name: string, nodeName: string, { metadata, spec }: Partial<Pod> = {}) =>

@@ -6,17 +6,17 @@ import { HollowNode, type HollowNodeDeps } from "./node.ts";
  * How many nodes boot at the same time. If thousands did, their requests would time out in the API server's queues. It also spreads their
  * lease renewals over time.
  */
-const BOOTING_MAX = 64;
+const MAX_BOOTING = 64;
 /** A node that takes longer, for example because it is partitioned, keeps booting but lets the next one begin. */
-const BOOT_MS_MAX = 10_000;
+const MAX_BOOT_MS = 10_000;
 /** The default of upstream's kubelet. */
-const LEASE_DURATION_S = 40;
+const LEASE_DURATION_SECONDS = 40;
 
 /** The nodes that should exist, and the names of those that have a fault. */
 export interface DesiredNodes {
   pools: readonly HollowPool[];
   /** Each node renews its lease four times in this time. Defaults to 40. All nodes reboot if it changes. */
-  leaseDuration_s?: number | undefined;
+  leaseDurationSeconds?: number | undefined;
   down?: readonly string[];
   paused?: readonly string[];
   partitioned?: readonly string[];
@@ -29,7 +29,7 @@ export class Fleet {
   /** The nodes that wait for their turn to boot. */
   private readonly waiting = new Set<HollowNode>();
   private booting = 0;
-  private leaseDuration_s = LEASE_DURATION_S;
+  private leaseDurationSeconds = LEASE_DURATION_SECONDS;
 
   constructor(deps: HollowNodeDeps) {
     this.deps = deps;
@@ -39,12 +39,12 @@ export class Fleet {
    * Adds and removes nodes, and begins and ends their faults, all at the same instant. The Node objects of removed nodes stay in the API.
    * @throws Error if a pool is invalid. Nothing has changed then
    */
-  apply({ pools, leaseDuration_s = LEASE_DURATION_S, ...faults }: DesiredNodes): void {
+  apply({ pools, leaseDurationSeconds = LEASE_DURATION_SECONDS, ...faults }: DesiredNodes): void {
     validatePools(pools);
     const before = this.nodes;
     this.nodes = new Map(pools.flatMap(hollowNodesOf).map((spec) => [spec.name, before.get(spec.name) ?? new HollowNode(this.deps, spec)]));
-    for (const [name, node] of before) if (!this.nodes.has(name) || leaseDuration_s !== this.leaseDuration_s) node.powerOff();
-    this.leaseDuration_s = leaseDuration_s;
+    for (const [name, node] of before) if (!this.nodes.has(name) || leaseDurationSeconds !== this.leaseDurationSeconds) node.powerOff();
+    this.leaseDurationSeconds = leaseDurationSeconds;
     const [down, paused, partitioned] = [new Set(faults.down), new Set(faults.paused), new Set(faults.partitioned)];
     this.waiting.clear();
     for (const [name, node] of this.nodes) {
@@ -64,10 +64,10 @@ export class Fleet {
 
   private bootNext(): void {
     for (const node of this.waiting) {
-      if (this.booting >= BOOTING_MAX) return;
+      if (this.booting >= MAX_BOOTING) return;
       this.waiting.delete(node);
       this.booting++;
-      void raceTimeout(this.deps.clock, BOOT_MS_MAX, node.powerOn(this.leaseDuration_s)).then(() => {
+      void raceTimeout(this.deps.clock, MAX_BOOT_MS, node.powerOn(this.leaseDurationSeconds)).then(() => {
         this.booting--;
         this.bootNext();
       });

@@ -27,17 +27,17 @@ export class Gate {
   }
 }
 
-const COALESCED_MS_MIN = 5000;
+const MIN_COALESCED_MS = 5000;
 const GRID_MS = 250;
 
 /**
  * Extends a long delay to the next point of a grid. Lease renewals then leave in batches, which need far fewer system calls and disk
  * writes than single ones, here as well as in the API server and etcd.
  */
-function coalesced(clock: Clock, delay_ms: number): number {
-  if (delay_ms < COALESCED_MS_MIN) return delay_ms;
-  const now_ms = clock.monotonic();
-  return Math.ceil(Math.ceil((now_ms + delay_ms) / GRID_MS) * GRID_MS - now_ms);
+function coalesced(clock: Clock, delayMs: number): number {
+  if (delayMs < MIN_COALESCED_MS) return delayMs;
+  const nowMs = clock.monotonic();
+  return Math.ceil(Math.ceil((nowMs + delayMs) / GRID_MS) * GRID_MS - nowMs);
 }
 
 /**
@@ -55,8 +55,8 @@ export class Boot {
     this.clock = {
       now: clock.now.bind(clock),
       monotonic: clock.monotonic.bind(clock),
-      setTimeout: (code, delay_ms) => this.schedule(clock, "setTimeout", code, coalesced(clock, delay_ms)),
-      setInterval: (code, period_ms) => this.schedule(clock, "setInterval", code, period_ms),
+      setTimeout: (code, delayMs) => this.schedule(clock, "setTimeout", code, coalesced(clock, delayMs)),
+      setInterval: (code, periodMs) => this.schedule(clock, "setInterval", code, periodMs),
     };
   }
 
@@ -74,13 +74,13 @@ export class Boot {
     this.power.abort();
   }
 
-  private schedule(clock: Clock, kind: "setTimeout" | "setInterval", code: () => void, delay_ms: number): Timer {
+  private schedule(clock: Clock, kind: "setTimeout" | "setInterval", code: () => void, delayMs: number): Timer {
     if (this.exited.aborted) return { cancel() {} };
     const run = () => {
       if (kind === "setTimeout") this.timers.delete(timer);
       code();
     };
-    const timer = clock[kind](() => this.enter(run), delay_ms);
+    const timer = clock[kind](() => this.enter(run), delayMs);
     this.timers.add(timer);
     return {
       cancel: () => {

@@ -29,7 +29,7 @@ const NO_FILES: HostFiles = {
 const NO_USAGE: HostStats = {
   observe: async () => new Map(),
   cgroup: async () => undefined,
-  disk: async () => ({ capacity_bytes: DISK_BYTES, available_bytes: DISK_BYTES }),
+  disk: async () => ({ capacityBytes: DISK_BYTES, availableBytes: DISK_BYTES }),
   directorySizes: async (paths) => new Map(paths.map((path) => [path, 0])),
 };
 
@@ -55,7 +55,7 @@ const NO_RESTART_FAULTS: Host["restartFaults"] = { suspendsBackoff: () => false,
 /** The host of a hollow node, without disk, network or static pods. */
 export const hollowHost = (node: string, capacity: ResourceList, { execSync }: Runtime): Host => ({
   ...simulatedHardware(node),
-  resources: { cpus: quantityMilliValue(capacity.cpu) / 1000, memory_bytes: quantityValue(capacity.memory), disk_bytes: DISK_BYTES },
+  resources: { cpus: quantityMilliValue(capacity.cpu) / 1000, memoryBytes: quantityValue(capacity.memory), diskBytes: DISK_BYTES },
   files: NO_FILES,
   stats: NO_USAGE,
   probeClient: { ...PASSING_PROBES, execSync },

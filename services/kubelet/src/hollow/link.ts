@@ -10,7 +10,7 @@ const TIMEOUT_MS = 10_000;
  * A kubelet retries several times a second, because its API server may be starting on the same node. Thousands of them would use up the
  * CPU that this server needs, so errors are delayed, up to the longest backoff of upstream's lease controller.
  */
-const ERROR_DELAY = { initial_ms: 250, max_ms: 7_000, jitter: 0.5 };
+const ERROR_DELAY = { initialMs: 250, maxMs: 7_000, jitter: 0.5 };
 
 /**
  * The network between one hollow node and the API servers. During a partition nothing passes in either direction: requests time out

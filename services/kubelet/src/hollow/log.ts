@@ -7,15 +7,15 @@ const REPEAT_MS = 10_000;
  * become debug messages, and each warning is logged at most every ten seconds, with the number of those that were omitted.
  */
 export function nodeLoggers(clock: Clock, log: Logger): (node: string) => Logger {
-  const logged = new Map<string, { at_ms: number; omitted: number }>();
+  const logged = new Map<string, { atMs: number; omitted: number }>();
   const limited = (level: "warn" | "error", message: string, keys: Record<string, unknown>) => {
     const last = logged.get(message);
-    if (last && clock.monotonic() - last.at_ms < REPEAT_MS) {
+    if (last && clock.monotonic() - last.atMs < REPEAT_MS) {
       last.omitted++;
       log.debug(message, keys);
       return;
     }
-    logged.set(message, { at_ms: clock.monotonic(), omitted: 0 });
+    logged.set(message, { atMs: clock.monotonic(), omitted: 0 });
     log[level](message, last?.omitted ? { ...keys, omitted: last.omitted } : keys);
   };
   const loggerWith = (fixed: Record<string, unknown>): Logger => ({

@@ -38,7 +38,7 @@ const poolOf = (flags: Flags<typeof FLAGS>): HollowPool => ({
   zones: flags.zones,
   labels: flags["node-labels"],
   taints: flags["register-with-taints"],
-  startLatency_ms: flags["start-latency"],
+  startLatencyMs: flags["start-latency"],
   podSubnet: flags["pod-subnet"],
 });
 
@@ -47,8 +47,8 @@ function serveControl(socket: string, nodes: HollowNodes) {
     async apply({ pools, leaseDurationSeconds, ...faults }) {
       nodes.apply({
         ...faults,
-        leaseDuration_s: leaseDurationSeconds || undefined,
-        pools: pools.map(({ startLatencyMs, ...pool }) => ({ ...pool, startLatency_ms: startLatencyMs })),
+        leaseDurationSeconds: leaseDurationSeconds || undefined,
+        pools: pools.map(({ startLatencyMs, ...pool }) => ({ ...pool, startLatencyMs })),
       });
       return {};
     },

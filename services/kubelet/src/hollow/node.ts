@@ -45,13 +45,13 @@ export class HollowNode {
   constructor(deps: HollowNodeDeps, spec: HollowNodeSpec) {
     this.deps = deps;
     this.spec = spec;
-    const { startLatency_ms } = spec.pool;
+    const { startLatencyMs } = spec.pool;
     const time = new NodeTime(deps, () => this.running?.boot.clock);
     this.runtime = new SimulatedRuntime(time, {
       node: spec.name,
       subnet: spec.podCIDR.replace(".0/24", ""),
       backend: hollowContainers(time, (uid) => this.running?.kubelet.components.workers.get(uid)?.pod),
-      latency: { sandbox: [0, 0], container: [startLatency_ms, startLatency_ms] },
+      latency: { sandbox: [0, 0], container: [startLatencyMs, startLatencyMs] },
     });
   }
 
@@ -64,7 +64,7 @@ export class HollowNode {
   }
 
   /** Starts a kubelet. Resolves when the API has the node as Ready and the kubelet knows its pods, or when the node is off again. */
-  async powerOn(leaseDuration_s: number): Promise<void> {
+  async powerOn(leaseDurationSeconds: number): Promise<void> {
     const { random, window, sharedInformers, server } = this.deps;
     const { name, pool } = this.spec;
     const boot = new Boot(this.deps.clock);
@@ -76,7 +76,7 @@ export class HollowNode {
     const all = createEventRecorder({ client, clock, log }, { component: "kubelet", host: name });
     const recorder = this.deps.events === "all" ? all : onlyWarnings(all);
     const host = hollowHost(name, pool.capacity, runtime);
-    const config = { ...configOf(this.spec, server), leaseDuration_s };
+    const config = { ...configOf(this.spec, server), leaseDurationSeconds };
     const kubelet = new Kubelet({ clock, random, log, host, recorder, runtime, api: { client, informers } }, config);
     const running = { boot, kubelet, hasBooted: false };
     this.running = running;
@@ -111,7 +111,7 @@ export class HollowNode {
 
 /** The runtime's timers belong to the node's current boot, so that they are paused and lost with it. */
 class NodeTime implements RuntimeTime {
-  readonly epoch_ms = 0;
+  readonly epochMs = 0;
   private readonly deps: Pick<HollowNodeDeps, "clock" | "random">;
   private readonly bootClock: () => Clock | undefined;
 
@@ -120,16 +120,16 @@ class NodeTime implements RuntimeTime {
     this.bootClock = bootClock;
   }
 
-  get now_ms(): number {
+  get nowMs(): number {
     return this.deps.clock.now();
   }
 
-  after(delay_ms: number, run: () => void) {
-    return this.bootClock()?.setTimeout(run, delay_ms) ?? { cancel() {} };
+  after(delayMs: number, run: () => void) {
+    return this.bootClock()?.setTimeout(run, delayMs) ?? { cancel() {} };
   }
 
-  sleep(delay_ms: number): Promise<void> {
-    return delay_ms === 0 ? Promise.resolve() : new Promise((resolve) => this.after(delay_ms, resolve));
+  sleep(delayMs: number): Promise<void> {
+    return delayMs === 0 ? Promise.resolve() : new Promise((resolve) => this.after(delayMs, resolve));
   }
 
   between(from: number, to: number): number {
@@ -163,10 +163,10 @@ function configOf({ name, pool, zone, podCIDR }: HollowNodeSpec, server: HollowN
     registerTaints: pool.taints.map(parseTaint),
     registerPodCIDR: podCIDR,
     nodeCapacity: pool.capacity,
-    nodeStatusFrequency_ms: STATUS_PERIOD_MS,
-    syncFrequency_ms: POLL_PERIOD_MS,
+    nodeStatusFrequencyMs: STATUS_PERIOD_MS,
+    syncFrequencyMs: POLL_PERIOD_MS,
     // Without a start latency, a pod is running before this timer fires, so one write replaces two.
-    statusDelay_ms: 1,
-    pollPeriod_ms: POLL_PERIOD_MS,
+    statusDelayMs: 1,
+    pollPeriodMs: POLL_PERIOD_MS,
   };
 }

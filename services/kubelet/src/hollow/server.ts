@@ -21,7 +21,7 @@ export interface HollowServerConfig {
  * @throws Error if the port is in use
  */
 export async function startHollowServer({ clock, random }: BaseDeps, { address, port }: HollowServerConfig) {
-  const env = { now_ms: clock.now(), random };
+  const env = { nowMs: clock.now(), random };
   const subject = { commonName: "hollow-nodes" };
   const pair = issue(createCa("hollow-nodes-ca", env), { subject, altNames: [address], usages: ["server"] }, env);
   const server = createServer(pair, (_, response) => {

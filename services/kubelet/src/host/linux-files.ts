@@ -25,10 +25,10 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
   userNamespace: (pod) => userNamespaceOf(pod, join(root, "pods")),
   read: (path) => unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(path, "utf8")) ?? "",
 
-  async readTail(path, max_bytes) {
+  async readTail(path, maxBytes) {
     await using file = await open(path);
-    const position = Math.max(0, (await file.stat()).size - max_bytes);
-    const { buffer, bytesRead } = await file.read({ position, buffer: Buffer.alloc(max_bytes) });
+    const position = Math.max(0, (await file.stat()).size - maxBytes);
+    const { buffer, bytesRead } = await file.read({ position, buffer: Buffer.alloc(maxBytes) });
     return buffer.toString("utf8", 0, bytesRead);
   },
 

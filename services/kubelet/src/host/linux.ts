@@ -44,7 +44,7 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount, 
     resources,
     oomScoreAdjMin: lowestOomScoreAdj(),
     files: { ...linuxFiles(rootDirectory, bindMount), faultFs: (...args) => faultFs.mount(...args) },
-    stats: linuxStats(exec, config.nodeCgroup, resources.memory_bytes),
+    stats: linuxStats(exec, config.nodeCgroup, resources.memoryBytes),
     network: new PodNetwork({ log, exec }, { nodeName, cniDirectory: config.cniConfDirectory, ipamDirectory: join(rootDirectory, "cni") }),
     probeClient: createProbeClient(runtime),
     isStarved,
@@ -72,12 +72,12 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount, 
   };
 }
 
-const linuxStats = (exec: Exec, nodeCgroup: string | undefined, memory_bytes: number): HostStats => ({
-  observe: (directories) => observe(directories, nodeCgroup ? { path: nodeCgroup, memory_bytes } : undefined),
+const linuxStats = (exec: Exec, nodeCgroup: string | undefined, memoryBytes: number): HostStats => ({
+  observe: (directories) => observe(directories, nodeCgroup ? { path: nodeCgroup, memoryBytes } : undefined),
   cgroup: readCgroup,
   async disk(path) {
     const { blocks, bavail, bsize } = await statfs(path);
-    return { capacity_bytes: blocks * bsize, available_bytes: bavail * bsize };
+    return { capacityBytes: blocks * bsize, availableBytes: bavail * bsize };
   },
   // A single du(1) measures all directories. Files may disappear meanwhile, so its errors are ignored.
   async directorySizes(paths, followLinks, unit) {

@@ -6,9 +6,9 @@ import { FakeClock } from "@flotilla/testing";
 import { ImageGCManager } from "./image-gc-manager.ts";
 
 const log = { info() {}, warn() {} } as unknown as Logger; // the collector uses no other methods
-const disk = (available_bytes: number) => ({ capacity_bytes: 1000, available_bytes });
+const disk = (availableBytes: number) => ({ capacityBytes: 1000, availableBytes });
 
-function collector(settings: { maxAge_ms?: number } = {}) {
+function collector(settings: { maxAgeMs?: number } = {}) {
   const clock = new FakeClock();
   const images = new Map([100, 60, 50].map((size) => [`i${size}`, Image.create({ id: `i${size}`, repoTags: [`i${size}:1`], size })]));
   const used = new Set<string>();
@@ -20,7 +20,7 @@ function collector(settings: { maxAge_ms?: number } = {}) {
     imageDirectory: async () => "/",
   };
   const event = (reason: string, message: string) => void events.push(`${reason}: ${message}`);
-  const limits = { high_percent: 85, low_percent: 80, minAge_ms: 120_000, maxAge_ms: 0, ...settings };
+  const limits = { highPercent: 85, lowPercent: 80, minAgeMs: 120_000, maxAgeMs: 0, ...settings };
   return { clock, images, used, events, collector: new ImageGCManager({ clock, log, runtime, event }, limits) };
 }
 
@@ -45,7 +45,7 @@ test("new images are kept, and an event reports that this isn't enough", async (
 });
 
 test("images unused for longer than the maximum age are removed regardless of disk usage", async () => {
-  const t = collector({ maxAge_ms: 600_000 });
+  const t = collector({ maxAgeMs: 600_000 });
   t.used.add("i50");
   await t.collector.collect(disk(900));
   t.clock.advance(700_000);

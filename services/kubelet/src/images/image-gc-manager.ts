@@ -8,23 +8,23 @@ const PERIOD_MS = 300_000;
 
 export interface ImageGCPolicy {
   /** The disk usage in percent above which unused images are removed. 100 disables garbage collection. */
-  high_percent: number;
+  highPercent: number;
   /** The disk usage in percent down to which images are removed. */
-  low_percent: number;
+  lowPercent: number;
   /** Images detected more recently than this are kept, because their pod may be about to start. */
-  minAge_ms: number;
+  minAgeMs: number;
   /** Images that were unused for longer are removed in any case. 0 means that there is no limit. */
-  maxAge_ms: number;
+  maxAgeMs: number;
 }
 
 interface ImageRecord {
-  first_ms: number;
-  used_ms: number;
+  firstMs: number;
+  usedMs: number;
 }
 
 export interface Disk {
-  capacity_bytes: number;
-  available_bytes: number;
+  capacityBytes: number;
+  availableBytes: number;
 }
 
 interface Deps {
@@ -47,12 +47,12 @@ export class ImageGCManager {
   }
 
   get enabled(): boolean {
-    return this.settings.high_percent < 100;
+    return this.settings.highPercent < 100;
   }
 
   /** @param measure returns the size of the file system that contains a path */
   async run(measure: (path: string) => Promise<Disk>, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted && (this.enabled || this.settings.maxAge_ms > 0)) {
+    while (!signal.aborted && (this.enabled || this.settings.maxAgeMs > 0)) {
       try {
         const dir = await this.deps.runtime.imageDirectory();
         await this.collect(await measure(dir ?? "/"));
@@ -63,19 +63,19 @@ export class ImageGCManager {
     }
   }
 
-  async collect({ capacity_bytes, available_bytes }: Disk): Promise<void> {
-    const { high_percent, low_percent, minAge_ms, maxAge_ms } = this.settings;
-    const now_ms = this.deps.clock.now();
+  async collect({ capacityBytes, availableBytes }: Disk): Promise<void> {
+    const { highPercent, lowPercent, minAgeMs, maxAgeMs } = this.settings;
+    const nowMs = this.deps.clock.now();
     const unused = await this.unused();
-    const old = unused.filter(({ record }) => maxAge_ms > 0 && now_ms - record.used_ms > maxAge_ms);
+    const old = unused.filter(({ record }) => maxAgeMs > 0 && nowMs - record.usedMs > maxAgeMs);
     await this.remove(old, Number.POSITIVE_INFINITY);
-    const used_percent = 100 - Math.floor((available_bytes * 100) / capacity_bytes);
-    if (!this.enabled || used_percent < high_percent) return;
-    const toFree_bytes = (capacity_bytes * (100 - low_percent)) / 100 - available_bytes;
-    const eligible = unused.filter((image) => !old.includes(image) && now_ms - image.record.first_ms >= minAge_ms);
-    const freed_bytes = await this.remove(eligible, toFree_bytes);
-    if (freed_bytes >= toFree_bytes) return;
-    const why = `Attempted to free ${Math.ceil(toFree_bytes)} bytes, but only found ${freed_bytes} bytes eligible to free.`;
+    const usedPercent = 100 - Math.floor((availableBytes * 100) / capacityBytes);
+    if (!this.enabled || usedPercent < highPercent) return;
+    const toFreeBytes = (capacityBytes * (100 - lowPercent)) / 100 - availableBytes;
+    const eligible = unused.filter((image) => !old.includes(image) && nowMs - image.record.firstMs >= minAgeMs);
+    const freedBytes = await this.remove(eligible, toFreeBytes);
+    if (freedBytes >= toFreeBytes) return;
+    const why = `Attempted to free ${Math.ceil(toFreeBytes)} bytes, but only found ${freedBytes} bytes eligible to free.`;
     this.deps.event("FreeDiskSpaceFailed", `Failed to garbage collect required amount of images. ${why}`);
   }
 
@@ -93,24 +93,24 @@ export class ImageGCManager {
     const pinned = new Set(images.filter((image) => image.pinned).map(({ id }) => id));
     for (const id of this.records.keys()) if (!existing.has(id)) this.records.delete(id);
     return images.flatMap((image) => {
-      const record = this.records.get(image.id) ?? { first_ms: clock.now(), used_ms: clock.now() };
+      const record = this.records.get(image.id) ?? { firstMs: clock.now(), usedMs: clock.now() };
       this.records.set(image.id, record);
       if (![image.id, ...image.repoTags, ...image.repoDigests].some((name) => needed.has(name)))
         return pinned.has(image.id) ? [] : [{ image, record }];
-      record.used_ms = clock.now();
+      record.usedMs = clock.now();
       return [];
     });
   }
 
-  /** Removes images until `toFree_bytes` are freed. Returns the size of the removed images. */
-  private async remove(images: readonly { image: Image; record: ImageRecord }[], toFree_bytes: number): Promise<number> {
-    let freed_bytes = 0;
-    for (const { image } of images.toSorted((a, b) => a.record.used_ms - b.record.used_ms || a.record.first_ms - b.record.first_ms)) {
-      if (freed_bytes >= toFree_bytes) break;
+  /** Removes images until `toFreeBytes` are freed. Returns the size of the removed images. */
+  private async remove(images: readonly { image: Image; record: ImageRecord }[], toFreeBytes: number): Promise<number> {
+    let freedBytes = 0;
+    for (const { image } of images.toSorted((a, b) => a.record.usedMs - b.record.usedMs || a.record.firstMs - b.record.firstMs)) {
+      if (freedBytes >= toFreeBytes) break;
       await this.deps.runtime.removeImage(image.id);
       this.deps.log.info("removed an unused image", { image: image.repoTags[0] ?? image.id, bytes: image.size });
-      freed_bytes += Number(image.size);
+      freedBytes += Number(image.size);
     }
-    return freed_bytes;
+    return freedBytes;
   }
 }

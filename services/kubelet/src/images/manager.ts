@@ -85,13 +85,13 @@ export class ImageManager {
     const { clock } = this.deps;
     const name = request.image; // events contain the image as written in the pod spec, without an added tag
     const key = `${request.pod.metadata.uid}_${image}`;
-    if (this.backoff.remaining_ms(key, this.failedAt(key), clock.now()) > 0) {
+    if (this.backoff.remainingMs(key, this.failedAt(key), clock.now()) > 0) {
       const message = `Back-off pulling image "${name}"${this.failures.has(key) ? `: ${this.failures.get(key)}` : ""}`;
       request.emit("Normal", "BackOff", `Back-off pulling image "${name}"`);
       throw new StartError("ImagePullBackOff", message);
     }
     request.emit("Normal", "Pulling", `Pulling image "${name}"`);
-    const began_ms = clock.monotonic();
+    const beganMs = clock.monotonic();
     let auth: cri.AuthConfig | undefined;
     try {
       auth = await this.pullOnce(image, request);
@@ -108,7 +108,7 @@ export class ImageManager {
     this.backoff.forget(key);
     this.failures.delete(key);
     this.failed.delete(key);
-    const took = formatDuration(Math.round(clock.monotonic() - began_ms));
+    const took = formatDuration(Math.round(clock.monotonic() - beganMs));
     const found = (await this.inspect(image, request)) ?? cri.Image.create({ id: image });
     const present = await this.deps.runtime.listImages().then(
       (images) => new Set([found.id, ...images.map(({ id }) => id)]),
@@ -128,12 +128,12 @@ export class ImageManager {
   }
 
   /** Returns the time until the pod's next pull may be tried, in milliseconds. */
-  remaining_ms(uid: string): number {
+  remainingMs(uid: string): number {
     let least = Number.POSITIVE_INFINITY;
-    for (const [key, at_ms] of this.failed) {
+    for (const [key, atMs] of this.failed) {
       if (!key.startsWith(`${uid}_`)) continue;
-      const left_ms = this.backoff.remaining_ms(key, at_ms, this.deps.clock.now());
-      if (left_ms > 0) least = Math.min(least, left_ms);
+      const leftMs = this.backoff.remainingMs(key, atMs, this.deps.clock.now());
+      if (leftMs > 0) least = Math.min(least, leftMs);
     }
     return least;
   }

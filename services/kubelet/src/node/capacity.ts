@@ -2,18 +2,18 @@ import { quantityMilliValue, quantityValue, type ResourceList } from "@flotilla/
 
 export interface HostResources {
   cpus: number;
-  memory_bytes: number;
-  disk_bytes: number;
+  memoryBytes: number;
+  diskBytes: number;
 }
 
 /** Returns the node's resources. Those in `override` replace them. */
 export function machineCapacity(host: HostResources, settings: { maxPods: number; override: ResourceList }): ResourceList {
   return {
     cpu: Number.isInteger(host.cpus) ? String(host.cpus) : `${Math.round(host.cpus * 1000)}m`,
-    "ephemeral-storage": `${Math.floor(host.disk_bytes / 1024)}Ki`,
+    "ephemeral-storage": `${Math.floor(host.diskBytes / 1024)}Ki`,
     "hugepages-1Gi": "0",
     "hugepages-2Mi": "0",
-    memory: `${Math.floor(host.memory_bytes / 1024)}Ki`,
+    memory: `${Math.floor(host.memoryBytes / 1024)}Ki`,
     pods: String(settings.maxPods),
     ...settings.override,
   };

@@ -11,19 +11,19 @@ const LOG_INTERVAL_MS = 7_000;
 export async function runLease(
   deps: { client: ApiClient; clock: Clock; log: Logger; node(): Node | undefined },
   name: string,
-  duration_s: number,
+  durationSeconds: number,
   signal: AbortSignal,
 ): Promise<void> {
   let lease: Lease | undefined;
-  let logged_ms = Number.NEGATIVE_INFINITY;
+  let loggedMs = Number.NEGATIVE_INFINITY;
   while (!signal.aborted) {
     try {
-      lease = await renew(deps, name, duration_s, lease);
-      await sleep(deps.clock, (duration_s * 1000) / 4, signal);
+      lease = await renew(deps, name, durationSeconds, lease);
+      await sleep(deps.clock, (durationSeconds * 1000) / 4, signal);
     } catch (error) {
       lease = undefined;
-      if (!isConflict(error) && deps.clock.monotonic() - logged_ms >= LOG_INTERVAL_MS) {
-        logged_ms = deps.clock.monotonic();
+      if (!isConflict(error) && deps.clock.monotonic() - loggedMs >= LOG_INTERVAL_MS) {
+        loggedMs = deps.clock.monotonic();
         deps.log.warn("could not renew the node lease", { error: (error as Error).message });
       }
       await sleep(deps.clock, RETRY_MS, signal);
@@ -34,7 +34,7 @@ export async function runLease(
 async function renew(
   deps: { client: ApiClient; clock: Clock; node(): Node | undefined },
   name: string,
-  duration_s: number,
+  durationSeconds: number,
   known: Lease | undefined,
 ): Promise<Lease> {
   const { client, clock } = deps;
@@ -54,7 +54,7 @@ async function renew(
     namespace: NAMESPACE,
     ...(owner ? { ownerReferences: owner } : {}),
   };
-  const spec = { ...current?.spec, holderIdentity: name, leaseDurationSeconds: duration_s, renewTime: rfc3339Micro(clock.now()) };
+  const spec = { ...current?.spec, holderIdentity: name, leaseDurationSeconds: durationSeconds, renewTime: rfc3339Micro(clock.now()) };
   const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec } as Lease;
   return current ? client.update(Leases, lease) : client.create(Leases, lease);
 }

@@ -31,7 +31,7 @@ export interface NodeHardware {
 /** The node on which this kubelet runs: its hardware, its resources, and its Node object. */
 export class LocalNode {
   readonly machineInfo;
-  readonly memory_bytes: number;
+  readonly memoryBytes: number;
   readonly identity: NodeIdentity;
   readonly capacity: ResourceList;
   readonly reserved: readonly ResourceList[];
@@ -43,7 +43,7 @@ export class LocalNode {
     this.settings = settings;
     const { nodeName, maxPods, nodeCapacity } = settings;
     this.machineInfo = machineInfo;
-    this.memory_bytes = resources.memory_bytes;
+    this.memoryBytes = resources.memoryBytes;
     this.capacity = machineCapacity(resources, { maxPods, override: nodeCapacity });
     this.reserved = [settings.systemReserved, settings.kubeReserved, evictionReserve(settings.eviction.thresholds, this.capacity)];
     this.identity = {

@@ -17,7 +17,7 @@ export function readMachineInfo(hostname: string): MachineInfo & { appArmor: boo
     osImage: /^PRETTY_NAME="?([^"\n]*)/m.exec(read("/etc/os-release"))?.[1] ?? "Linux",
     operatingSystem: "linux",
     architecture: goArchitecture(os.arch()),
-    swap_bytes: Number(/^SwapTotal:\s+(\d+)/m.exec(read("/proc/meminfo"))?.[1] ?? 0) * 1024,
+    swapBytes: Number(/^SwapTotal:\s+(\d+)/m.exec(read("/proc/meminfo"))?.[1] ?? 0) * 1024,
     appArmor: read("/sys/module/apparmor/parameters/enabled") === "Y",
   };
 }
@@ -27,18 +27,18 @@ export function readResources({ rootDirectory, nodeCgroup }: { rootDirectory: st
   const limits = nodeCgroup ? readNodeLimits(nodeCgroup) : undefined;
   return {
     cpus: limits?.cpus ?? os.availableParallelism(),
-    memory_bytes: Math.min(limits?.memory_bytes ?? Number.POSITIVE_INFINITY, os.totalmem()),
-    disk_bytes: diskSize_bytes(rootDirectory),
+    memoryBytes: Math.min(limits?.memoryBytes ?? Number.POSITIVE_INFINITY, os.totalmem()),
+    diskBytes: diskSizeBytes(rootDirectory),
   };
 }
 
 /** Returns the size of the file system in which a directory is, or will be created. */
-function diskSize_bytes(path: string): number {
+function diskSizeBytes(path: string): number {
   try {
     const { blocks, bsize } = statfsSync(path);
     return blocks * bsize;
   } catch {
-    return path === dirname(path) ? 0 : diskSize_bytes(dirname(path));
+    return path === dirname(path) ? 0 : diskSizeBytes(dirname(path));
   }
 }
 

@@ -22,7 +22,7 @@ export function createNodeInfo(
     name: config.nodeName,
     hostIPs: () => from.localNode.addresses(),
     allocatable: () => from.localNode.allocatable(),
-    memory_bytes: from.localNode.memory_bytes,
+    memoryBytes: from.localNode.memoryBytes,
     oomScoreAdjMin: from.host.oomScoreAdjMin,
     runtimeName: () => from.runtimeWatch.state.name,
     hasFeature: (handler, feature) => from.runtimeWatch.state.handlers.find(({ name }) => name === handler)?.features?.[feature] ?? false,

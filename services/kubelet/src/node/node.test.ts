@@ -48,14 +48,14 @@ test("the CNI configuration contains the pod CIDR, and portmap only if it is nee
 });
 
 test("capacity can be overridden, and reserved amounts of any resource aren't allocatable", () => {
-  const host = { cpus: 4, memory_bytes: 8 * 2 ** 30, disk_bytes: 2 ** 30 };
+  const host = { cpus: 4, memoryBytes: 8 * 2 ** 30, diskBytes: 2 ** 30 };
   const capacity = machineCapacity(host, { maxPods: 110, override: { cpu: "2", "example.com/gpu": "4" } });
   assert.deepEqual([capacity["cpu"], capacity["memory"], capacity["pods"]], ["2", "8388608Ki", "110"]);
   const left = allocatableOf(capacity, [{ cpu: "200m", memory: "1Gi", "example.com/gpu": "1" }, { cpu: "300m" }]);
   assert.deepEqual([left["cpu"], left["memory"], left["example.com/gpu"], left["pods"]], ["1500m", "7340032Ki", "3", "110"]);
 });
 
-const report = (problems: string[], now_ms: number): NodeReport => ({
+const report = (problems: string[], nowMs: number): NodeReport => ({
   machineInfo: { hostname: "n1" } as never,
   supplementalGroupsPolicy: false,
   handlers: [],
@@ -68,7 +68,7 @@ const report = (problems: string[], now_ms: number): NodeReport => ({
   images: [],
   pressures: [],
   problems,
-  now_ms,
+  nowMs,
 });
 
 test("a resource that a client adds to the capacity becomes allocatable, and is removed with it", () => {

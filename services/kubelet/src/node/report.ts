@@ -5,7 +5,7 @@ import type { RuntimeWatch } from "./runtime-watch.ts";
 import type { NodeReport } from "./status.ts";
 
 /** The default of upstream's --node-status-max-images. */
-const IMAGES_MAX = 50;
+const MAX_IMAGES = 50;
 
 type Fixed = Pick<NodeReport, "machineInfo" | "nodeIPs" | "port" | "capacity" | "reserved" | "devices" | "pressures"> & {
   /** Why the node isn't ready, apart from its runtime and network. */
@@ -23,15 +23,15 @@ export function createNodeReport(
   fixed: () => Fixed,
 ): () => Promise<NodeReport> {
   let images: NodeReport["images"] = [];
-  let listed_ms = Number.NEGATIVE_INFINITY;
+  let listedMs = Number.NEGATIVE_INFINITY;
   return async () => {
     const { name, version, supplementalGroupsPolicy, handlers, ...state } = deps.watch.state;
     const { problem, ...rest } = fixed();
     const problems = [...(problem ? [problem] : []), ...state.problems];
     const missing = deps.network.problem();
-    if (deps.clock.monotonic() - listed_ms >= IMAGES_FRESH_MS) {
+    if (deps.clock.monotonic() - listedMs >= IMAGES_FRESH_MS) {
       images = await listImages(deps.runtime).catch(() => images); // the Ready condition reports a runtime that is down
-      listed_ms = deps.clock.monotonic();
+      listedMs = deps.clock.monotonic();
     }
     return {
       ...rest,
@@ -40,7 +40,7 @@ export function createNodeReport(
       handlers,
       images,
       problems: missing && !problems.some((p) => p.includes("NetworkReady")) ? [...problems, missing] : problems,
-      now_ms: deps.clock.now(),
+      nowMs: deps.clock.now(),
     };
   };
 }
@@ -50,5 +50,5 @@ async function listImages(runtime: Runtime): Promise<NodeReport["images"]> {
     .map((i) => ({ names: [...i.repoDigests, ...i.repoTags], sizeBytes: i.size }))
     .filter((i) => i.names.length > 0)
     .sort((a, b) => b.sizeBytes - a.sizeBytes)
-    .slice(0, IMAGES_MAX);
+    .slice(0, MAX_IMAGES);
 }

@@ -31,7 +31,7 @@ export class RuntimeWatch {
     unenforcedLimits: {},
   };
   private readonly deps: { clock: Clock; log: Logger; runtime: Runtime };
-  private responded_ms = Number.NEGATIVE_INFINITY;
+  private respondedMs = Number.NEGATIVE_INFINITY;
   private wakeUp = new AbortController();
 
   constructor(deps: RuntimeWatch["deps"]) {
@@ -48,7 +48,7 @@ export class RuntimeWatch {
     this.state = await this.poll();
   }
 
-  async run(changed: () => void, signal: AbortSignal, readyPeriod_ms = READY_PERIOD_MS): Promise<void> {
+  async run(changed: () => void, signal: AbortSignal, readyPeriodMs = READY_PERIOD_MS): Promise<void> {
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
       const before = JSON.stringify(this.state);
@@ -57,8 +57,8 @@ export class RuntimeWatch {
         this.deps.log.info("runtime state changed", { ...this.state });
         changed();
       }
-      const period_ms = this.state.problems.length === 0 ? readyPeriod_ms : WAITING_PERIOD_MS;
-      await sleep(this.deps.clock, period_ms, this.wakeUp.signal, signal);
+      const periodMs = this.state.problems.length === 0 ? readyPeriodMs : WAITING_PERIOD_MS;
+      await sleep(this.deps.clock, periodMs, this.wakeUp.signal, signal);
     }
   }
 
@@ -68,7 +68,7 @@ export class RuntimeWatch {
       const known = this.state.version !== "0" && this.state.problems.length === 0;
       const version = known ? undefined : await runtime.version();
       const { status, features, runtimeHandlers } = await runtime.status();
-      this.responded_ms = this.deps.clock.monotonic();
+      this.respondedMs = this.deps.clock.monotonic();
       const problems = (status?.conditions ?? [])
         .filter((c) => !c.status && (c.type === "RuntimeReady" || c.type === "NetworkReady"))
         .map((c) =>
@@ -86,7 +86,7 @@ export class RuntimeWatch {
       };
     } catch {
       // A restarting runtime recovers quickly, so the node doesn't become NotReady immediately.
-      if (this.deps.clock.monotonic() - this.responded_ms < RUNTIME_DOWN_TIMEOUT_MS) return this.state;
+      if (this.deps.clock.monotonic() - this.respondedMs < RUNTIME_DOWN_TIMEOUT_MS) return this.state;
       return { ...this.state, problems: ["container runtime is down"] };
     }
   }

@@ -12,21 +12,21 @@ const MESSAGE = "Pod was terminated in response to imminent node shutdown.";
  * Returns the configured shutdown steps. There are none by default, so pods die with the node.
  * @throws Error with upstream's message if the settings conflict
  */
-export function shutdownSteps(total_ms: number, critical_ms: number, byPriority: Readonly<Record<string, string>>): ShutdownStep[] {
-  const steps = Object.entries(byPriority).map(([priority, period]) => ({ priority: Number(priority), period_s: Number(period) }));
-  if (steps.some(({ priority, period_s }) => !Number.isInteger(priority) || !(period_s >= 0))) {
+export function shutdownSteps(totalMs: number, criticalMs: number, byPriority: Readonly<Record<string, string>>): ShutdownStep[] {
+  const steps = Object.entries(byPriority).map(([priority, period]) => ({ priority: Number(priority), periodSeconds: Number(period) }));
+  if (steps.some(({ priority, periodSeconds }) => !Number.isInteger(priority) || !(periodSeconds >= 0))) {
     throw new Error("shutdownGracePeriodByPodPriority must have priorities and seconds, such as 0=20,100000=10");
   }
-  if (steps.length > 0 && total_ms + critical_ms > 0) {
+  if (steps.length > 0 && totalMs + criticalMs > 0) {
     throw new Error("cannot specify both shutdownGracePeriodByPodPriority and shutdownGracePeriod at the same time");
   }
-  if (critical_ms > total_ms) throw new Error("shutdownGracePeriodCriticalPods must be <= shutdownGracePeriod");
-  if ([total_ms, critical_ms].some((ms) => ms > 0 && ms < 1000))
+  if (criticalMs > totalMs) throw new Error("shutdownGracePeriodCriticalPods must be <= shutdownGracePeriod");
+  if ([totalMs, criticalMs].some((ms) => ms > 0 && ms < 1000))
     throw new Error("shutdownGracePeriod must be either zero or otherwise >= 1 sec");
-  if (total_ms === 0) return steps.sort((a, b) => a.priority - b.priority);
+  if (totalMs === 0) return steps.sort((a, b) => a.priority - b.priority);
   return [
-    { priority: 0, period_s: (total_ms - critical_ms) / 1000 },
-    { priority: CRITICAL, period_s: critical_ms / 1000 },
+    { priority: 0, periodSeconds: (totalMs - criticalMs) / 1000 },
+    { priority: CRITICAL, periodSeconds: criticalMs / 1000 },
   ];
 }
 
@@ -60,15 +60,15 @@ export class NodeShutdownManager {
     for (const step of this.steps) {
       const inStep = all.filter(({ pod }) => stepOf(pod, this.steps) === step);
       for (const worker of inStep) {
-        log.info("terminating pod for node shutdown", { pod: describePod(worker.pod), limit_s: step.period_s });
-        worker.terminate(Math.min(gracePeriodOf(worker.pod), step.period_s), {
+        log.info("terminating pod for node shutdown", { pod: describePod(worker.pod), limitSeconds: step.periodSeconds });
+        worker.terminate(Math.min(gracePeriodOf(worker.pod), step.periodSeconds), {
           reason: "Terminated",
           message: MESSAGE,
           disruption: MESSAGE,
         });
       }
-      const deadline_ms = clock.monotonic() + step.period_s * 1000;
-      while (inStep.some(({ phase }) => phase.kind === "terminating") && clock.monotonic() < deadline_ms) await sleep(clock, POLL_MS);
+      const deadlineMs = clock.monotonic() + step.periodSeconds * 1000;
+      while (inStep.some(({ phase }) => phase.kind === "terminating") && clock.monotonic() < deadlineMs) await sleep(clock, POLL_MS);
     }
   }
 }

@@ -25,7 +25,7 @@ test("a node that was marked unreachable reports Ready at its next status update
     images: [],
     pressures: [],
     problems: [],
-    now_ms: clock.now(),
+    nowMs: clock.now(),
   });
   const deps = { clock, log: silentLogger, client, report, event: () => {}, onNode: () => {} };
   const agent = new NodeStatusUpdater(deps, { name: "n1", hostname: "n1", architecture: "amd64", labels: {}, taints: [] }, true);

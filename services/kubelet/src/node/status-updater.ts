@@ -34,13 +34,13 @@ export class NodeStatusUpdater {
   private readonly register: boolean;
   private wakeUp = new AbortController();
   private node: Node | undefined;
-  private written_ms = Number.NEGATIVE_INFINITY;
+  private writtenMs = Number.NEGATIVE_INFINITY;
   private ready: boolean | undefined;
   private cordoned = false;
-  private readonly started_ms: number;
+  private readonly startedMs: number;
 
   constructor(deps: NodeStatusUpdaterDeps, identity: NodeIdentity, register: boolean) {
-    this.started_ms = deps.clock.monotonic();
+    this.startedMs = deps.clock.monotonic();
     this.deps = deps;
     this.identity = identity;
     this.register = register;
@@ -65,19 +65,19 @@ export class NodeStatusUpdater {
     if (!sameCapacity) this.changed(); // a client has added or removed a resource, so allocatable must be updated
   }
 
-  async run(period_ms: number, signal: AbortSignal): Promise<void> {
+  async run(periodMs: number, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
-      let delay_ms = period_ms;
+      let delayMs = periodMs;
       try {
         if (!this.node) await this.registerNode();
         await this.update();
       } catch (error) {
         if (isNotFound(error)) this.node = undefined; // the node was deleted, so it registers again
         this.deps.log.debug("node status not written", { error: (error as Error).message });
-        delay_ms = REGISTER_RETRY_MS;
+        delayMs = REGISTER_RETRY_MS;
       }
-      await sleep(this.deps.clock, delay_ms, this.wakeUp.signal, signal);
+      await sleep(this.deps.clock, delayMs, this.wakeUp.signal, signal);
     }
   }
 
@@ -87,7 +87,7 @@ export class NodeStatusUpdater {
     if (this.register) {
       try {
         this.setNode(await client.create(Nodes, newNode(this.identity, status)));
-        this.written_ms = this.deps.clock.monotonic();
+        this.writtenMs = this.deps.clock.monotonic();
         this.recordPressureEvents(undefined, status);
         this.deps.log.info("node registered", { node: this.identity.name });
         return;
@@ -105,10 +105,10 @@ export class NodeStatusUpdater {
   private async update(): Promise<void> {
     const { client, clock } = this.deps;
     const report = await this.deps.report();
-    const starting = this.ready === undefined && clock.monotonic() - this.started_ms < STARTUP_GRACE_MS;
+    const starting = this.ready === undefined && clock.monotonic() - this.startedMs < STARTUP_GRACE_MS;
     if (starting && report.problems.length > 0 && isConditionTrue(this.node!.status?.conditions, "Ready")) return;
     const status = nodeStatus(this.node!.status, report);
-    const due = clock.monotonic() - this.written_ms >= REPORT_PERIOD_MS;
+    const due = clock.monotonic() - this.writtenMs >= REPORT_PERIOD_MS;
     if (due || statusChanged(this.node!.status, status)) {
       const known = this.node;
       const before = this.node!.status;
@@ -118,7 +118,7 @@ export class NodeStatusUpdater {
       const isOutdated = this.node !== known && Number(this.node?.metadata.resourceVersion) > Number(patched.metadata.resourceVersion);
       if (!isOutdated) this.setNode(patched);
       this.recordPressureEvents(before, status);
-      this.written_ms = clock.monotonic();
+      this.writtenMs = clock.monotonic();
     }
     this.recordReadiness(report.problems.length === 0);
   }

@@ -21,7 +21,7 @@ export interface MachineInfo {
   osImage: string;
   operatingSystem: string;
   architecture: string;
-  swap_bytes: number;
+  swapBytes: number;
 }
 
 export interface NodeReport {
@@ -42,7 +42,7 @@ export interface NodeReport {
   pressures: readonly string[];
   /** Why the node isn't ready. Empty if it is. */
   problems: string[];
-  now_ms: number;
+  nowMs: number;
 }
 
 /** Optional features of this kubelet that older ones don't have. */
@@ -72,11 +72,11 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
   const conditions: Condition[] = [
     ...Object.entries(PRESSURES).map(([type, messages]) => {
       const status = report.pressures.includes(type) ? "True" : "False";
-      return condition(before, type, status, ...messages[status], report.now_ms);
+      return condition(before, type, status, ...messages[status], report.nowMs);
     }),
     ready
-      ? condition(before, "Ready", "True", "KubeletReady", "kubelet is posting ready status", report.now_ms)
-      : condition(before, "Ready", "False", "KubeletNotReady", problemText(report.problems), report.now_ms),
+      ? condition(before, "Ready", "True", "KubeletReady", "kubelet is posting ready status", report.nowMs)
+      : condition(before, "Ready", "False", "KubeletNotReady", problemText(report.problems), report.nowMs),
   ];
   const kubeletTypes = new Set(conditions.map((c) => c.type));
   const { machineInfo } = report;
@@ -104,20 +104,20 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
       kubeProxyVersion: "",
       operatingSystem: machineInfo.operatingSystem,
       architecture: machineInfo.architecture,
-      ...(machineInfo.swap_bytes > 0 ? { swap: { capacity: machineInfo.swap_bytes } } : {}),
+      ...(machineInfo.swapBytes > 0 ? { swap: { capacity: machineInfo.swapBytes } } : {}),
     },
   };
 }
 
 const problemText = (problems: string[]): string => (problems.length === 1 ? problems[0]! : `[${problems.join(", ")}]`);
 
-function condition(before: Node["status"], type: string, status: string, reason: string, message: string, now_ms: number): Condition {
+function condition(before: Node["status"], type: string, status: string, reason: string, message: string, nowMs: number): Condition {
   const old = before?.conditions?.find((c) => c.type === type);
   return {
     type,
     status,
-    lastHeartbeatTime: rfc3339(now_ms),
-    lastTransitionTime: transitionTime(old, status, now_ms),
+    lastHeartbeatTime: rfc3339(nowMs),
+    lastTransitionTime: transitionTime(old, status, nowMs),
     reason,
     message,
   };

@@ -19,7 +19,7 @@ export function watchNodes(
   self: string,
   watcher: NodeWatcher,
   signal: AbortSignal,
-  check_ms = ROUTE_CHECK_MS,
+  checkMs = ROUTE_CHECK_MS,
 ): void {
   const routes = () => watcher.routes(nodes.lister.list());
   const changed = (node: Node, old?: Node) => {
@@ -27,6 +27,6 @@ export function watchNodes(
     else if (!old || !sameRoute(node, old)) routes();
   };
   nodes.subscribe({ add: changed, update: changed, delete: routes });
-  const timer = clock.setInterval(routes, check_ms);
+  const timer = clock.setInterval(routes, checkMs);
   signal.addEventListener("abort", () => timer.cancel(), { once: true });
 }

@@ -12,7 +12,7 @@ const POLL_INTERVAL_MS = 1_000;
 /** The resync interval otherwise. inotify reports new sockets immediately. */
 const RESYNC_INTERVAL_MS = 60_000;
 const CALL_TIMEOUT_MS = 10_000;
-const RETRY_MAX_MS = 60_000;
+const MAX_RETRY_MS = 60_000;
 
 /** Handles the registration of one type of plugin. */
 export interface PluginHandler {
@@ -37,7 +37,7 @@ export class PluginManager {
   /** The plugins by socket. Of several instances of a plugin, the one that registered last is used. */
   private readonly sockets = new Map<string, { type: string; name: string }>();
   private hasSubdirectories = false;
-  private readonly failed = new Map<string, { tries: number; retryAt_ms: number }>();
+  private readonly failed = new Map<string, { tries: number; retryAtMs: number }>();
 
   /** @param mounts maps node paths to host paths, as for `onHost` */
   constructor(deps: PluginManager["deps"], dir: string, types: PluginManager["types"], mounts: PluginManager["mounts"] = {}) {
@@ -77,9 +77,9 @@ export class PluginManager {
   private async registerPlugin(socket: string): Promise<void> {
     const { clock, log } = this.deps;
     const before = this.failed.get(socket);
-    if (before && clock.monotonic() < before.retryAt_ms) return;
+    if (before && clock.monotonic() < before.retryAtMs) return;
     const channel = new Channel(`unix://${socket}`, { clock });
-    const limit = { timeout_ms: CALL_TIMEOUT_MS };
+    const limit = { timeoutMs: CALL_TIMEOUT_MS };
     try {
       const info = await channel.call(RegistrationService.getInfo, {}, limit);
       const error = await this.register(socket, info).then(() => "", messageOf);
@@ -90,7 +90,7 @@ export class PluginManager {
     } catch (error) {
       // A crashed driver may leave its socket behind, so retries use exponential backoff.
       const tries = (before?.tries ?? 0) + 1;
-      this.failed.set(socket, { tries, retryAt_ms: clock.monotonic() + Math.min(POLL_INTERVAL_MS * 2 ** tries, RETRY_MAX_MS) });
+      this.failed.set(socket, { tries, retryAtMs: clock.monotonic() + Math.min(POLL_INTERVAL_MS * 2 ** tries, MAX_RETRY_MS) });
       log.warn("plugin not registered", { socket, why: messageOf(error) });
     } finally {
       channel.close();

@@ -10,7 +10,7 @@ export const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 
 export type Volume = NonNullable<NonNullable<Pod["spec"]>["volumes"]>[number];
 
-export const DEFAULT_GRACE_S = 30;
+export const DEFAULT_GRACE_SECONDS = 30;
 
 /** Returns "namespace/name". */
 export const podKey = (pod: Pod): string => `${pod.metadata.namespace}/${pod.metadata.name}`;
@@ -65,8 +65,8 @@ export const claimedResources = ({ status }: Pod): ReadonlySet<string> =>
 
 /** Returns the pod's termination grace period in seconds. The deletion's grace period overrides that of the spec. */
 export function gracePeriodOf(pod: Pod): number {
-  const requested_s = pod.metadata.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_S;
-  return Math.max(Number(requested_s), 1);
+  const requestedSeconds = pod.metadata.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS;
+  return Math.max(Number(requestedSeconds), 1);
 }
 
 /** Returns the path in the container at which a volume is mounted. The API also accepts a `mountPath` without the first slash. */

@@ -7,7 +7,7 @@ import type { Pod } from "./pod.ts";
 
 /** The size of each pod's ID range (upstream's userNamespaces.idsPerPod). The first range is reserved for the node. */
 const LENGTH = 65_536;
-const RANGES_MAX = 65_535;
+const MAX_RANGES = 65_535;
 const FILE = "userns";
 
 interface Mappings {
@@ -25,7 +25,7 @@ export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.User
   const known = read(podDir);
   if (known !== undefined) return mapped(known);
   const taken = new Set(readdirSync(root).map((uid) => read(join(root, uid))));
-  for (let range = 1; range <= RANGES_MAX; range++) {
+  for (let range = 1; range <= MAX_RANGES; range++) {
     const first = range * LENGTH;
     if (taken.has(first)) continue;
     const mappings = [{ hostId: first, containerId: 0, length: LENGTH }];

@@ -5,7 +5,7 @@ import { httpGet, tcpConnect } from "./network.ts";
 
 /** Reaches containers over this node's network and its runtime. */
 export const createProbeClient = (runtime: Pick<Runtime, "execSync">): ProbeClient => ({
-  execSync: (id, command, timeout_s) => runtime.execSync(id, command, timeout_s),
+  execSync: (id, command, timeoutSeconds) => runtime.execSync(id, command, timeoutSeconds),
   httpGet,
   tcpConnect,
   checkHealth,

@@ -24,9 +24,9 @@ export interface ProbeClient {
   execSync: Runtime["execSync"];
   /** Sends a GET request, and follows redirects to the same host. @param limit a timeout in milliseconds, or a signal that aborts it */
   httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpResult>;
-  tcpConnect(host: string, port: number, timeout_ms: number): Promise<void>;
+  tcpConnect(host: string, port: number, timeoutMs: number): Promise<void>;
   /** Returns the status of a gRPC service, such as "SERVING". */
-  checkHealth(address: string, service: string, timeout_ms: number): Promise<string>;
+  checkHealth(address: string, service: string, timeoutMs: number): Promise<string>;
 }
 
 export interface ProbeTarget {
@@ -49,7 +49,7 @@ type Handler<Type extends keyof ProbeSpec> = (
   settings: NonNullable<ProbeSpec[Type]>,
   probeClient: ProbeClient,
   target: ProbeTarget,
-  timeout_ms: number,
+  timeoutMs: number,
 ) => Promise<ProbeResult>;
 
 const failure = (output: string): ProbeResult => ({ success: false, output });
@@ -58,19 +58,19 @@ const unknownPort = (name: unknown): ProbeResult => ({ ...failure(unknownPortMes
 
 /** All types of probes. An error that a handler throws is a failure of the probe. */
 const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<Type> } = {
-  async exec({ command = [] }, probeClient, { container, containerId }, timeout_ms) {
+  async exec({ command = [] }, probeClient, { container, containerId }, timeoutMs) {
     // As upstream, only literal values from the pod's spec are expanded.
     const values = new Map(container.env?.map(({ name, value = "" }) => [name, value]));
     const args = command.map((word) => expand(word, values));
-    const result = await probeClient.execSync(containerId, args, Math.ceil(timeout_ms / 1000));
+    const result = await probeClient.execSync(containerId, args, Math.ceil(timeoutMs / 1000));
     const output = Buffer.concat([result.stdout, result.stderr]).toString("utf8");
     return { success: result.exitCode === 0, output };
   },
 
-  async httpGet(settings, probeClient, { container, podIP }, timeout_ms) {
+  async httpGet(settings, probeClient, { container, podIP }, timeoutMs) {
     const to = httpTarget(settings, container, podIP);
     if (!to) return unknownPort(settings.port);
-    const { status, body } = await probeClient.httpGet(to, timeout_ms);
+    const { status, body } = await probeClient.httpGet(to, timeoutMs);
     // Redirects to the same host were followed, so this one leads to another host.
     if (status >= 300 && status < 400)
       return { success: true, output: body, warning: `Probe terminated redirects, Response body: ${body}` };
@@ -78,18 +78,18 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
     return failure(`HTTP probe failed with statuscode: ${status}`);
   },
 
-  async tcpSocket(settings, probeClient, { container, podIP }, timeout_ms) {
+  async tcpSocket(settings, probeClient, { container, podIP }, timeoutMs) {
     const port = resolvePort(settings.port, container);
     if (port === undefined) return unknownPort(settings.port);
-    await probeClient.tcpConnect(settings.host || podIP, port, timeout_ms);
+    await probeClient.tcpConnect(settings.host || podIP, port, timeoutMs);
     return { success: true, output: "" };
   },
 
-  async grpc({ port, service = "" }, probeClient, { podIP }, timeout_ms) {
+  async grpc({ port, service = "" }, probeClient, { podIP }, timeoutMs) {
     const address = joinHostPort(podIP, port);
-    const status = await probeClient.checkHealth(address, service, timeout_ms).catch((error) => {
+    const status = await probeClient.checkHealth(address, service, timeoutMs).catch((error) => {
       if ((error as { code?: unknown }).code !== UNAVAILABLE) throw error;
-      throw new Error(`timeout: failed to connect service "${address}" within ${timeout_ms / 1000}s: context deadline exceeded`, {
+      throw new Error(`timeout: failed to connect service "${address}" within ${timeoutMs / 1000}s: context deadline exceeded`, {
         cause: error,
       });
     });
@@ -105,10 +105,10 @@ export async function runProbe(
   probeClient: ProbeClient,
   spec: ProbeSpec,
   target: ProbeTarget,
-  timeout_ms: number,
+  timeoutMs: number,
 ): Promise<ProbeResult | undefined> {
   for (let attempt = 1; ; attempt++) {
-    const result = await runOnce(probeClient, spec, target, timeout_ms);
+    const result = await runOnce(probeClient, spec, target, timeoutMs);
     if ((result && !result.unknown) || attempt === ATTEMPTS) return result;
   }
 }
@@ -121,18 +121,18 @@ async function runOnce(
   probeClient: ProbeClient,
   spec: ProbeSpec,
   target: ProbeTarget,
-  timeout_ms: number,
+  timeoutMs: number,
 ): Promise<ProbeResult | undefined> {
   const type = (Object.keys(HANDLERS) as (keyof typeof HANDLERS)[]).find((each) => spec[each]);
   if (!type) return { ...failure("missing probe handler"), unknown: true };
   try {
     // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
-    return await (HANDLERS[type] as Handler<any>)(spec[type], probeClient, target, timeout_ms);
+    return await (HANDLERS[type] as Handler<any>)(spec[type], probeClient, target, timeoutMs);
   } catch (error) {
     const code = (error as { code?: unknown }).code;
     if (type === "exec" && (code === UNAVAILABLE || code === CANCELLED)) return undefined;
     if (type === "exec" && code === DEADLINE_EXCEEDED)
-      return failure(`command timed out: ${JSON.stringify(spec.exec!.command?.join(" "))} timed out after ${timeout_ms / 1000}s`);
+      return failure(`command timed out: ${JSON.stringify(spec.exec!.command?.join(" "))} timed out after ${timeoutMs / 1000}s`);
     return { ...failure(messageOf(error)), ...(type === "exec" ? { unknown: true } : {}) };
   }
 }

@@ -38,9 +38,9 @@ interface ProbeWorker {
   spec: ProbeSpec;
   state: ProbeState;
   /** When the next probe is due whose failure counts, by the monotonic clock. */
-  due_ms: number;
+  dueMs: number;
   /** Time from the last extra probe to the next one. */
-  extra_ms: number;
+  extraMs: number;
   timer?: Timer;
 }
 
@@ -49,7 +49,7 @@ interface ProbedContainer {
   container: Container;
   containerId: string;
   podIP: string;
-  startedAt_ms: number;
+  startedAtMs: number;
   workers: ProbeWorker[];
   stopped: boolean;
 }
@@ -77,19 +77,19 @@ export class ProbeManager implements ProbeResults {
    * Starts the probes of a container.
    * @param before the state from the container's status, if the kubelet was restarted
    */
-  add(pod: Pod, container: Container, containerId: string, podIP: string, startedAt_ms: number, before: PreviousStatus = {}): void {
+  add(pod: Pod, container: Container, containerId: string, podIP: string, startedAtMs: number, before: PreviousStatus = {}): void {
     if (this.closed || this.probed.has(containerId)) return;
     const workers = KINDS.flatMap((kind) => {
       const spec = probeOf(container, kind);
       if (!spec) return [];
       const state = initialState(kind);
       if (before.ready || (before.started && kind === "startup")) state.result = true;
-      return [{ kind, spec, state, due_ms: 0, extra_ms: FIRST_EXTRA_MS } as ProbeWorker];
+      return [{ kind, spec, state, dueMs: 0, extraMs: FIRST_EXTRA_MS } as ProbeWorker];
     });
     if (workers.length === 0) return;
-    const probed: ProbedContainer = { pod, container, containerId, podIP, startedAt_ms, workers, stopped: false };
+    const probed: ProbedContainer = { pod, container, containerId, podIP, startedAtMs, workers, stopped: false };
     this.probed.set(containerId, probed);
-    for (const worker of workers) this.arm(probed, worker, this.firstDelay_ms(probed, worker, before.started === true));
+    for (const worker of workers) this.arm(probed, worker, this.firstDelayMs(probed, worker, before.started === true));
   }
 
   /** Stops all probes permanently. A sync that is still in flight can't add new ones. */
@@ -131,38 +131,38 @@ export class ProbeManager implements ProbeResults {
     return this.probed.get(id)?.workers.find((w) => w.kind === kind)?.state.result;
   }
 
-  private firstDelay_ms(probed: ProbedContainer, worker: ProbeWorker, adopted: boolean): number {
-    const { initial_ms, period_ms } = schedule(worker.spec);
-    const since_ms = this.deps.clock.now() - probed.startedAt_ms;
+  private firstDelayMs(probed: ProbedContainer, worker: ProbeWorker, adopted: boolean): number {
+    const { initialMs, periodMs } = schedule(worker.spec);
+    const sinceMs = this.deps.clock.now() - probed.startedAtMs;
     // After a kubelet restart all probes would run at the same time, so they are spread over their period.
-    return Math.max(0, initial_ms - since_ms) + (adopted ? this.deps.random.next() * period_ms : 0);
+    return Math.max(0, initialMs - sinceMs) + (adopted ? this.deps.random.next() * periodMs : 0);
   }
 
-  private arm(probed: ProbedContainer, worker: ProbeWorker, delay_ms: number, isExtra = false): void {
+  private arm(probed: ProbedContainer, worker: ProbeWorker, delayMs: number, isExtra = false): void {
     if (probed.stopped) return;
     worker.timer?.cancel();
-    worker.timer = this.deps.clock.setTimeout(() => void this.probe(probed, worker, isExtra), delay_ms);
+    worker.timer = this.deps.clock.setTimeout(() => void this.probe(probed, worker, isExtra), delayMs);
   }
 
   /** @param isExtra can't be derived from the clock, because the timer of a regular probe may fire slightly before it is due */
   private async probe(probed: ProbedContainer, worker: ProbeWorker, isExtra: boolean): Promise<void> {
-    const { period_ms, timeout_ms } = schedule(worker.spec);
+    const { periodMs, timeoutMs } = schedule(worker.spec);
     const startup = this.result(probed.containerId, "startup");
     const hasStartup = probed.workers.some((w) => w.kind === "startup");
-    if (worker.kind !== "startup" && hasStartup && startup !== true) return this.arm(probed, worker, Math.min(period_ms, 1000));
+    if (worker.kind !== "startup" && hasStartup && startup !== true) return this.arm(probed, worker, Math.min(periodMs, 1000));
     if (worker.kind === "startup" && startup === true) return;
-    const result = await runWithStarvationRetry(this.deps, timeout_ms, (ms) => runProbe(this.deps.probeClient, worker.spec, probed, ms));
+    const result = await runWithStarvationRetry(this.deps, timeoutMs, (ms) => runProbe(this.deps.probeClient, worker.spec, probed, ms));
     if (probed.stopped || !probed.workers.includes(worker)) return;
-    if (!result) return this.arm(probed, worker, period_ms);
+    if (!result) return this.arm(probed, worker, periodMs);
     const { pod, container } = probed;
     const name = worker.kind === "startup" ? "Startup" : worker.kind === "liveness" ? "Liveness" : "Readiness";
     if (result.unknown) {
       this.deps.event(pod, container, "Unhealthy", `${name} probe errored and resulted in unknown state: ${result.output}`);
-      return this.arm(probed, worker, period_ms);
+      return this.arm(probed, worker, periodMs);
     }
-    const now_ms = this.deps.clock.monotonic();
-    if (!result.success && isExtra && now_ms < worker.due_ms) return this.armExtra(probed, worker, now_ms);
-    worker.due_ms = now_ms + period_ms;
+    const nowMs = this.deps.clock.monotonic();
+    if (!result.success && isExtra && nowMs < worker.dueMs) return this.armExtra(probed, worker, nowMs);
+    worker.dueMs = nowMs + periodMs;
     this.deps.probed?.({ pod: probed.pod, container: probed.container, kind: worker.kind, success: result.success });
     const before = worker.state.result;
     worker.state = step(worker.state, result.success, worker.spec);
@@ -172,16 +172,16 @@ export class ProbeManager implements ProbeResults {
     // The container is being killed. That may take a while, during which further failures would only be noise.
     if (worker.kind !== "readiness" && worker.state.result === false) return;
     if (worker.kind === "startup" && worker.state.result) {
-      for (const other of probed.workers) if (other.kind === "readiness") this.arm(probed, other, this.firstDelay_ms(probed, other, false));
+      for (const other of probed.workers) if (other.kind === "readiness") this.arm(probed, other, this.firstDelayMs(probed, other, false));
     }
-    const isNew = this.deps.clock.now() - probed.startedAt_ms < EXTRA_PROBES_MS;
-    if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec) return this.armExtra(probed, worker, now_ms);
-    this.arm(probed, worker, period_ms);
+    const isNew = this.deps.clock.now() - probed.startedAtMs < EXTRA_PROBES_MS;
+    if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec) return this.armExtra(probed, worker, nowMs);
+    this.arm(probed, worker, periodMs);
   }
 
-  private armExtra(probed: ProbedContainer, worker: ProbeWorker, now_ms: number): void {
-    const untilDue_ms = worker.due_ms - now_ms;
-    this.arm(probed, worker, Math.min(worker.extra_ms, untilDue_ms), worker.extra_ms < untilDue_ms);
-    worker.extra_ms *= 2;
+  private armExtra(probed: ProbedContainer, worker: ProbeWorker, nowMs: number): void {
+    const untilDueMs = worker.dueMs - nowMs;
+    this.arm(probed, worker, Math.min(worker.extraMs, untilDueMs), worker.extraMs < untilDueMs);
+    worker.extraMs *= 2;
   }
 }

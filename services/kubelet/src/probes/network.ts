@@ -6,7 +6,7 @@ import { joinHostPort } from "@flotilla/base";
 import { type HttpResult, NOT_HTTPS } from "./handler.ts";
 import type { HttpTarget } from "./targets.ts";
 
-const BODY_BYTES_MAX = 10 * 1024;
+const MAX_BODY_BYTES = 10 * 1024;
 
 /**
  * Opens a new connection for each probe, as upstream does. On a control plane node, TLS handshakes for probes are more than half of an idle
@@ -16,7 +16,7 @@ const BODY_BYTES_MAX = 10 * 1024;
 const secure = new https.Agent({ keepAlive: false, secureContext: createSecureContext({ ca: [], ecdhCurve: "X25519:P-256:P-384" }) });
 
 /** The same limit as in Go's HTTP client. */
-const REDIRECTS_MAX = 10;
+const MAX_REDIRECTS = 10;
 
 /**
  * Sends a GET request and follows redirects to the same host, as upstream does. @throws Error with upstream's message
@@ -25,13 +25,13 @@ const REDIRECTS_MAX = 10;
 export async function httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpResult> {
   const signal = typeof limit === "number" ? AbortSignal.timeout(limit) : limit;
   let to = target;
-  for (let hops = 0; hops < REDIRECTS_MAX; hops++) {
+  for (let hops = 0; hops < MAX_REDIRECTS; hops++) {
     const result = await getOnce(to, signal);
     const next = redirected(to, result);
     if (!next) return result;
     to = next;
   }
-  throw new Error(`Get "${target.path}": stopped after ${REDIRECTS_MAX} redirects`);
+  throw new Error(`Get "${target.path}": stopped after ${MAX_REDIRECTS} redirects`);
 }
 
 function redirected(from: HttpTarget, { status, location }: HttpResult): HttpTarget | undefined {
@@ -55,13 +55,13 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
       const result = () =>
         resolve({
           status: response.statusCode ?? 0,
-          body: Buffer.concat(chunks).toString("utf8").slice(0, BODY_BYTES_MAX),
+          body: Buffer.concat(chunks).toString("utf8").slice(0, MAX_BODY_BYTES),
           location: response.headers.location,
         });
       response.on("data", (chunk: Buffer) => {
         chunks.push(chunk);
         size += chunk.length;
-        if (size < BODY_BYTES_MAX) return;
+        if (size < MAX_BODY_BYTES) return;
         // The rest isn't needed, and a streaming response would never complete.
         result();
         response.destroy();
@@ -91,9 +91,9 @@ function describeRequestError({ host, port }: HttpTarget, error: Error): string 
 }
 
 /** Resolves if a TCP connection can be made. @throws Error with upstream's message */
-export function tcpConnect(host: string, port: number, timeout_ms: number): Promise<void> {
+export function tcpConnect(host: string, port: number, timeoutMs: number): Promise<void> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, signal: AbortSignal.timeout(timeout_ms) });
+    const socket = connect({ host, port, signal: AbortSignal.timeout(timeoutMs) });
     socket.once("connect", () => {
       socket.destroy();
       resolve();

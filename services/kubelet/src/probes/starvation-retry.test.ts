@@ -3,14 +3,14 @@ import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { runWithStarvationRetry } from "./starvation-retry.ts";
 
-/** Probes a container that responds after `response_ms`, and returns the result with the timeouts that were used. */
-async function probe(response_ms: number, { starved = false, noticed_ms = 0 } = {}) {
+/** Probes a container that responds after `responseMs`, and returns the result with the timeouts that were used. */
+async function probe(responseMs: number, { starved = false, noticedMs = 0 } = {}) {
   const clock = new FakeClock();
   const timeouts: number[] = [];
-  const result = await runWithStarvationRetry({ clock, starved: async () => starved }, 1_000, async (timeout_ms) => {
-    timeouts.push(timeout_ms);
-    clock.advance(Math.min(response_ms, timeout_ms) + noticed_ms);
-    return { success: response_ms < timeout_ms, output: "" };
+  const result = await runWithStarvationRetry({ clock, starved: async () => starved }, 1_000, async (timeoutMs) => {
+    timeouts.push(timeoutMs);
+    clock.advance(Math.min(responseMs, timeoutMs) + noticedMs);
+    return { success: responseMs < timeoutMs, output: "" };
   });
   return [result!.success, ...timeouts];
 }
@@ -18,7 +18,7 @@ async function probe(response_ms: number, { starved = false, noticed_ms = 0 } = 
 test("a late response is a failure, unless the node is CPU-starved", async () => {
   assert.deepEqual(await probe(3_000), [false, 1_000]);
   assert.deepEqual(await probe(3_000, { starved: true }), [true, 1_000, 10_000]);
-  assert.deepEqual(await probe(3_000, { noticed_ms: 600 }), [true, 1_000, 10_000], "the kubelet itself was starved");
+  assert.deepEqual(await probe(3_000, { noticedMs: 600 }), [true, 1_000, 10_000], "the kubelet itself was starved");
 });
 
 test("a container that hangs fails on a starved node, too", async () => {

@@ -21,12 +21,12 @@ export interface StarvationRetryDeps {
  */
 export async function runWithStarvationRetry(
   deps: StarvationRetryDeps,
-  timeout_ms: number,
-  run: (timeout_ms: number) => Promise<ProbeResult | undefined>,
+  timeoutMs: number,
+  run: (timeoutMs: number) => Promise<ProbeResult | undefined>,
 ): Promise<ProbeResult | undefined> {
-  const start_ms = deps.clock.monotonic();
-  const result = await run(timeout_ms);
-  const elapsed_ms = deps.clock.monotonic() - start_ms;
-  if (!result || result.success || elapsed_ms < timeout_ms * EARLY_FACTOR) return result;
-  return elapsed_ms > timeout_ms * LATE_FACTOR || (await deps.starved()) ? run(timeout_ms * TIMEOUT_MULTIPLIER) : result;
+  const startMs = deps.clock.monotonic();
+  const result = await run(timeoutMs);
+  const elapsedMs = deps.clock.monotonic() - startMs;
+  if (!result || result.success || elapsedMs < timeoutMs * EARLY_FACTOR) return result;
+  return elapsedMs > timeoutMs * LATE_FACTOR || (await deps.starved()) ? run(timeoutMs * TIMEOUT_MULTIPLIER) : result;
 }

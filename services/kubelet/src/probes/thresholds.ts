@@ -24,11 +24,11 @@ export function step(state: ProbeState, success: boolean, spec: ProbeSpec): Prob
 }
 
 /** Returns the probe's times in milliseconds. Missing ones have Kubernetes' defaults. */
-export function schedule(spec: ProbeSpec): { initial_ms: number; period_ms: number; timeout_ms: number } {
+export function schedule(spec: ProbeSpec): { initialMs: number; periodMs: number; timeoutMs: number } {
   return {
-    initial_ms: (spec.initialDelaySeconds ?? 0) * 1000,
-    period_ms: (spec.periodSeconds || 10) * 1000,
-    timeout_ms: (spec.timeoutSeconds || 1) * 1000,
+    initialMs: (spec.initialDelaySeconds ?? 0) * 1000,
+    periodMs: (spec.periodSeconds || 10) * 1000,
+    timeoutMs: (spec.timeoutSeconds || 1) * 1000,
   };
 }
 

@@ -31,11 +31,11 @@ export class ClaimDriver {
   }
 
   async prepare(claims: Claim[]) {
-    return (await this.channel.call(this.method(V1.nodePrepareResources), { claims }, { timeout_ms: TIMEOUT_MS })).claims;
+    return (await this.channel.call(this.method(V1.nodePrepareResources), { claims }, { timeoutMs: TIMEOUT_MS })).claims;
   }
 
   async unprepare(claims: Claim[]) {
-    return (await this.channel.call(this.method(V1.nodeUnprepareResources), { claims }, { timeout_ms: TIMEOUT_MS })).claims;
+    return (await this.channel.call(this.method(V1.nodeUnprepareResources), { claims }, { timeoutMs: TIMEOUT_MS })).claims;
   }
 
   /** Calls `onUpdate` with each device list from the driver, and with undefined when the stream breaks. */

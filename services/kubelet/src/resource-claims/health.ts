@@ -7,7 +7,7 @@ type Health = Pick<ResourceHealth, "health" | "message">;
 
 /** How long a health report is valid if the driver sets no timeout. */
 const DEFAULT_HEALTH_TIMEOUT_MS = 30_000;
-const MESSAGE_CHARACTERS_MAX = 1024;
+const MAX_MESSAGE_CHARACTERS = 1024;
 const NAMES: Record<HealthStatus, string> = {
   [HealthStatus.UNKNOWN]: "Unknown",
   [HealthStatus.HEALTHY]: "Healthy",
@@ -18,7 +18,7 @@ const NAMES: Record<HealthStatus, string> = {
 export class DeviceHealth {
   private readonly clock: Clock;
   /** By the driver, and then by the pool and the name of the device. */
-  private readonly reports = new Map<string, Map<string, Health & { until_ms: number }>>();
+  private readonly reports = new Map<string, Map<string, Health & { untilMs: number }>>();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -27,14 +27,14 @@ export class DeviceHealth {
   /** Takes a driver's list of all its devices. Returns whether the health or the message of a device has changed. */
   update(driver: string, devices: readonly Reported[]): boolean {
     const before = this.reports.get(driver);
-    const now = new Map<string, Health & { until_ms: number }>();
+    const now = new Map<string, Health & { untilMs: number }>();
     for (const { device, health, message, healthCheckTimeoutSeconds } of devices) {
-      const timeout_ms = healthCheckTimeoutSeconds > 0 ? healthCheckTimeoutSeconds * 1000 : DEFAULT_HEALTH_TIMEOUT_MS;
-      const text = message.length > MESSAGE_CHARACTERS_MAX ? `${message.slice(0, MESSAGE_CHARACTERS_MAX - 3)}...` : message;
+      const timeoutMs = healthCheckTimeoutSeconds > 0 ? healthCheckTimeoutSeconds * 1000 : DEFAULT_HEALTH_TIMEOUT_MS;
+      const text = message.length > MAX_MESSAGE_CHARACTERS ? `${message.slice(0, MAX_MESSAGE_CHARACTERS - 3)}...` : message;
       now.set(keyOf(device?.poolName ?? "", device?.deviceName ?? ""), {
         health: NAMES[health] ?? "Unknown",
         ...(text ? { message: text } : {}),
-        until_ms: this.clock.monotonic() + timeout_ms,
+        untilMs: this.clock.monotonic() + timeoutMs,
       });
     }
     this.reports.set(driver, now);
@@ -52,8 +52,8 @@ export class DeviceHealth {
   /** Returns the last report for a device, or "Unknown" if there is none or it has expired. */
   of(driver: string, pool: string, device: string): Health {
     const report = this.reports.get(driver)?.get(keyOf(pool, device));
-    if (!report || report.until_ms < this.clock.monotonic()) return { health: "Unknown" };
-    const { until_ms: _, ...health } = report;
+    if (!report || report.untilMs < this.clock.monotonic()) return { health: "Unknown" };
+    const { untilMs: _, ...health } = report;
     return health;
   }
 }

@@ -43,7 +43,7 @@ check("a last line that is still being written", `${DOCKER}\n{"log":"li`, { tail
 check("no lines", DOCKER, { tailLines: 0 }, "");
 check("more lines than there are", DOCKER, { tailLines: 9 }, "line 1\nline 2\nline 3\n");
 check("a limit of bytes", DOCKER, { limitBytes: 8 }, "line 1\nl");
-check("since a time", DOCKER, { since_ms: Date.parse("2025-01-01T00:00:03Z") }, "line 3\n");
+check("since a time", DOCKER, { sinceMs: Date.parse("2025-01-01T00:00:03Z") }, "line 3\n");
 check("a line in parts has one timestamp", CRI, { timestamps: true, tailLines: 1 }, "2025-01-01T00:00:03.000000000Z three\n");
 
 test("a followed log streams while the container runs, and closes after its last line", async () => {

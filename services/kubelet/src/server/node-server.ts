@@ -18,7 +18,7 @@ export interface NodeServer {
 }
 
 /** How long a client may take to send the header of a request. */
-const HEAD_MS_MAX = 60_000;
+const MAX_HEAD_MS = 60_000;
 
 type Deps = BaseDeps & { client: ApiClient | undefined; metrics: Pick<KubeletMetrics, "requested"> };
 type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) => Promise<{ call: HandlerRequest; route: Route }>;
@@ -43,7 +43,7 @@ export async function startNodeServer(
     requestCert: tls?.clientCA !== undefined,
     // A client without a certificate may still have a token.
     rejectUnauthorized: false,
-    headersTimeout: HEAD_MS_MAX,
+    headersTimeout: MAX_HEAD_MS,
     // The URL of an exec request contains the whole command line. This is the limit of Go's net/http.
     maxHeaderSize: 1024 * 1024,
   });
@@ -77,7 +77,7 @@ function createDispatcher(
   const admit = createAuthFilter(deps, config);
   return async (request, connection) => {
     const closed = new AbortController();
-    const started_ms = clock.monotonic();
+    const startedMs = clock.monotonic();
     const { pathname: path, searchParams: query } = urlOf(request);
     connection.on("close", () => closed.abort());
     await admit(request, path);
@@ -85,7 +85,7 @@ function createDispatcher(
     const { route, params } = findRoute(routes, request.method ?? "GET", path);
     const name = route.path.split("/:")[0]!.replace(/^\/|\/\*$/g, "");
     const isLong = route.upgrade !== undefined || query.has("follow");
-    connection.on("close", () => metrics.requested(request.method ?? "GET", name, isLong, clock.monotonic() - started_ms));
+    connection.on("close", () => metrics.requested(request.method ?? "GET", name, isLong, clock.monotonic() - startedMs));
     return { call: { request, params, path, query, signal: closed.signal }, route };
   };
 }

@@ -16,7 +16,7 @@ import { eventually } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
 import { makePodWithClaim, NODE, startHarness } from "../testing/harness.ts";
 
-const env = { now_ms: Date.now(), random: seededRandom(3) };
+const env = { nowMs: Date.now(), random: seededRandom(3) };
 const issuer = createCa("kubernetes", env);
 const serving = issue(issuer, { subject: { commonName: NODE }, altNames: ["localhost"], usages: ["server"] }, env);
 const untrustedCa = createCa("somebody else", env);
@@ -33,8 +33,8 @@ const ADMIN = certificate("admin", ["system:masters"]);
 const bearer = (token: string): RequestOptions => ({ headers: { authorization: `Bearer ${token}` } });
 
 before(async () => {
-  const authentication = { anonymous: false, webhook: { enabled: true, cacheTTL_ms: 60_000 } };
-  const authorization = { mode: "Webhook" as const, authorizedTTL_ms: 60_000, unauthorizedTTL_ms: 0 };
+  const authentication = { anonymous: false, webhook: { enabled: true, cacheTTLMs: 60_000 } };
+  const authorization = { mode: "Webhook" as const, authorizedTTLMs: 60_000, unauthorizedTTLMs: 0 };
   const tls = { ...serving, clientCA: issuer.cert };
   const server = { address: "127.0.0.1", port: 0, healthzAddress: "127.0.0.1", healthzPort: 0, authentication, authorization, tls };
   h = await startHarness({ config: { server, enableSystemLogQuery: true } });
@@ -150,10 +150,10 @@ test("queries return the logs of the node's services, if the kubelet allows it",
 
 test("metrics have the names that dashboards expect", async () => {
   const container = h.runtime.byName("app")!;
-  const stats = (cpu_ns: number) =>
+  const stats = (cpuNs: number) =>
     cri.ContainerStats.create({
       attributes: { id: container.id, labels: container.config.labels, metadata: { name: "app" } },
-      cpu: { usageCoreNanoSeconds: { value: cpu_ns } },
+      cpu: { usageCoreNanoSeconds: { value: cpuNs } },
       memory: { workingSetBytes: { value: 4096 } },
     });
   h.runtime.stats = [stats(1e9)];
@@ -190,7 +190,7 @@ test("the summary has the kubelet, the runtime and all pods as system containers
   assert.deepEqual(await names(), ["kubelet", "pods"]);
   h.runtime.process = readStat(process.ppid);
   assert.deepEqual(await names(), ["kubelet", "runtime", "pods"]);
-  h.runtime.process = { pid: process.ppid, start_ticks: "1" };
+  h.runtime.process = { pid: process.ppid, startTicks: "1" };
   assert.deepEqual(await names(), ["kubelet", "pods"], "the PID belongs to another process");
   const [kubelet] = await shown();
   assert.ok(kubelet!.cpu.usageCoreNanoSeconds > 0);

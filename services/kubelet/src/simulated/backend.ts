@@ -23,13 +23,13 @@ export interface Task {
   /** Undefined if the container has no output. */
   readonly log?: LogSource;
   /** Sends SIGTERM. SIGKILL follows after the grace period. */
-  terminate(grace_ms: number): void;
+  terminate(graceMs: number): void;
   kill(): void;
   /** Runs a command in the container. A timeout of 0 means none. @throws RpcError */
-  exec(command: string[], timeout_s: number): ReturnType<Runtime["execSync"]>;
+  exec(command: string[], timeoutSeconds: number): ReturnType<Runtime["execSync"]>;
   /** Changes the memory limit. 0 means none. */
-  limitMemory(limit_bytes: number): void;
-  usage(): { cores: number; memory_bytes: number };
+  limitMemory(limitBytes: number): void;
+  usage(): { cores: number; memoryBytes: number };
 }
 
 /** Runs the containers of a simulated runtime, as runc does for containerd, and has their images. */

@@ -58,14 +58,14 @@ export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime
     listPodSandboxes: call((labels) => withLabels(runtime.sandboxes, labels).map(listedSandbox)),
     createContainer: call((sandboxId, config) => runtime.createContainer(sandboxId, config)),
     startContainer: call((id) => runtime.startContainer(id)),
-    stopContainer: call((id, timeout_s) => runtime.stopContainer(id, timeout_s)),
+    stopContainer: call((id, timeoutSeconds) => runtime.stopContainer(id, timeoutSeconds)),
     removeContainer: call((id) => runtime.removeContainer(id)),
     listContainers: call((labels) => withLabels(runtime.containers, labels).map(listedContainer)),
     containerStatus: call((id) => containerStatus(runtime.container(id))),
     listContainerStats: call(() => running().map(containerStats)),
     containerStats: call((id) => containerStats(runtime.container(id))),
     updateContainerResources: call((id, resources) => runtime.updateResources(id, resources)),
-    execSync: call((id, command, timeout_s) => runtime.task(id).exec(command, timeout_s)),
+    execSync: call((id, command, timeoutSeconds) => runtime.task(id).exec(command, timeoutSeconds)),
     imageStatus: call((image, handler) => images.imageStatus(image, handler)),
     listImages: call(() => images.listImages()),
     pullImage: call((request, signal) => images.pullImage(request, signal)),
@@ -99,21 +99,21 @@ function withLabels<T extends Sandbox | SimulatedContainer>(all: ReadonlyMap<str
 }
 
 /** CRI's times are nanoseconds as decimal text. */
-const nanoseconds = (time_ms: number): string => `${time_ms}000000`;
+const nanoseconds = (timeMs: number): string => `${timeMs}000000`;
 
-const listedSandbox = ({ id, config, isReady, createdAt_ms }: Sandbox): cri.PodSandbox =>
+const listedSandbox = ({ id, config, isReady, createdAtMs }: Sandbox): cri.PodSandbox =>
   cri.PodSandbox.create({
     id,
     metadata: config.metadata,
     labels: config.labels,
     state: isReady ? cri.PodSandboxState.SANDBOX_READY : cri.PodSandboxState.SANDBOX_NOTREADY,
-    createdAt: nanoseconds(createdAt_ms),
+    createdAt: nanoseconds(createdAtMs),
   });
 
 const sandboxStatus = (sandbox: Sandbox): cri.PodSandboxStatus =>
   cri.PodSandboxStatus.create({ ...listedSandbox(sandbox), network: { ip: sandbox.isReady ? sandbox.address : undefined } });
 
-const listedContainer = ({ id, sandbox, config, state, createdAt_ms }: SimulatedContainer): cri.Container =>
+const listedContainer = ({ id, sandbox, config, state, createdAtMs }: SimulatedContainer): cri.Container =>
   cri.Container.create({
     id,
     podSandboxId: sandbox.id,
@@ -121,7 +121,7 @@ const listedContainer = ({ id, sandbox, config, state, createdAt_ms }: Simulated
     image: { image: config.image?.userSpecifiedImage },
     imageRef: config.image?.image,
     state: STATES[state.kind],
-    createdAt: nanoseconds(createdAt_ms),
+    createdAt: nanoseconds(createdAtMs),
     labels: config.labels,
     annotations: config.annotations,
   });
@@ -131,13 +131,13 @@ function containerStatus(container: SimulatedContainer): cri.ContainerStatus {
   return cri.ContainerStatus.create({
     ...listedContainer(container),
     logPath,
-    ...(state.kind !== "created" && { startedAt: nanoseconds(state.startedAt_ms) }),
-    ...(state.kind === "exited" && { finishedAt: nanoseconds(state.finishedAt_ms), ...state.exit }),
+    ...(state.kind !== "created" && { startedAt: nanoseconds(state.startedAtMs) }),
+    ...(state.kind === "exited" && { finishedAt: nanoseconds(state.finishedAtMs), ...state.exit }),
   });
 }
 
 const containerStats = ({ id, config, state }: SimulatedContainer): cri.ContainerStats =>
   cri.ContainerStats.create({
     attributes: { id, metadata: config.metadata, labels: config.labels },
-    memory: { workingSetBytes: { value: state.kind === "running" ? state.task.usage().memory_bytes : 0 } },
+    memory: { workingSetBytes: { value: state.kind === "running" ? state.task.usage().memoryBytes : 0 } },
   });

@@ -25,7 +25,7 @@ export const simulatedHardware = (node: string): Hardware => ({
     osImage: "simulated",
     operatingSystem: "linux",
     architecture: "amd64",
-    swap_bytes: 0,
+    swapBytes: 0,
     appArmor: false,
   },
   oomScoreAdjMin: -1000,

@@ -19,7 +19,7 @@ export interface Sandbox {
   readonly id: string;
   readonly pod: PodIdentity;
   readonly config: PodSandboxConfig;
-  readonly createdAt_ms: number;
+  readonly createdAtMs: number;
   /** Undefined if the pod uses the node's network. */
   readonly address: string | undefined;
   isReady: boolean;
@@ -27,26 +27,26 @@ export interface Sandbox {
 
 export type ContainerState =
   | { readonly kind: "created" }
-  | { readonly kind: "running"; readonly task: Task; readonly startedAt_ms: number; readonly exited: Deferred<void> }
-  | { readonly kind: "exited"; readonly task: Task; readonly startedAt_ms: number; readonly finishedAt_ms: number; readonly exit: Exit };
+  | { readonly kind: "running"; readonly task: Task; readonly startedAtMs: number; readonly exited: Deferred<void> }
+  | { readonly kind: "exited"; readonly task: Task; readonly startedAtMs: number; readonly finishedAtMs: number; readonly exit: Exit };
 
 export interface SimulatedContainer {
   readonly id: string;
   readonly name: string;
   readonly sandbox: Sandbox;
   readonly config: ContainerConfig;
-  readonly createdAt_ms: number;
+  readonly createdAtMs: number;
   readonly logPath: string;
   state: ContainerState;
 }
 
 /** The time in which a runtime runs: that of a simulation, or real time. */
 export interface RuntimeTime {
-  /** The Unix time at which `now_ms` is 0. */
-  readonly epoch_ms: number;
-  readonly now_ms: number;
-  after(delay_ms: number, run: () => void): Timer;
-  sleep(delay_ms: number): Promise<void>;
+  /** The Unix time at which `nowMs` is 0. */
+  readonly epochMs: number;
+  readonly nowMs: number;
+  after(delayMs: number, run: () => void): Timer;
+  sleep(delayMs: number): Promise<void>;
   /** Returns a random number in this range. */
   between(from: number, to: number): number;
 }
@@ -129,7 +129,7 @@ export class SimulatedRuntime {
     const id = `s${++this.serial}`;
     const usesHostNetwork = config.linux?.securityContext?.namespaceOptions?.network === NamespaceMode.NODE;
     const address = usesHostNetwork ? undefined : this.freeAddress();
-    this.sandboxes.set(id, { id, pod: { namespace, name, uid }, config, createdAt_ms: this.now_ms, address, isReady: true });
+    this.sandboxes.set(id, { id, pod: { namespace, name, uid }, config, createdAtMs: this.nowMs, address, isReady: true });
     return id;
   }
 
@@ -154,7 +154,7 @@ export class SimulatedRuntime {
     const id = `c${++this.serial}`;
     const name = config.metadata?.name ?? "";
     const logPath = `${sandbox.config.logDirectory}/${config.logPath}`;
-    this.containers.set(id, { id, name, sandbox, config, logPath, createdAt_ms: this.now_ms, state: { kind: "created" } });
+    this.containers.set(id, { id, name, sandbox, config, logPath, createdAtMs: this.nowMs, state: { kind: "created" } });
     return id;
   }
 
@@ -170,21 +170,21 @@ export class SimulatedRuntime {
     if (task.startError !== undefined) {
       const message = `failed to create task for container: ${task.startError}`;
       const exit: Exit = { exitCode: NOT_STARTED, reason: "StartError", message };
-      container.state = { kind: "exited", task, startedAt_ms: this.now_ms, finishedAt_ms: this.now_ms, exit };
+      container.state = { kind: "exited", task, startedAtMs: this.nowMs, finishedAtMs: this.nowMs, exit };
       for (const listener of this.exitListeners) listener(id);
       throw new RpcError(Code.UNKNOWN, message);
     }
-    container.state = { kind: "running", task, startedAt_ms: this.now_ms, exited: deferred() };
+    container.state = { kind: "running", task, startedAtMs: this.nowMs, exited: deferred() };
     observer?.started(node, sandbox.pod);
   }
 
   /** Sends SIGTERM, and SIGKILL after the timeout. Resolves when the container has exited. */
-  async stopContainer(id: string, timeout_s: number): Promise<void> {
+  async stopContainer(id: string, timeoutSeconds: number): Promise<void> {
     const container = this.container(id);
     const { state } = container;
     if (state.kind !== "running") return;
-    if (timeout_s > 0) state.task.terminate(timeout_s * 1000);
-    const kill = this.time.after(timeout_s * 1000, () => this.exit(container, KILLED));
+    if (timeoutSeconds > 0) state.task.terminate(timeoutSeconds * 1000);
+    const kill = this.time.after(timeoutSeconds * 1000, () => this.exit(container, KILLED));
     await state.exited.promise;
     kill.cancel();
   }
@@ -220,14 +220,14 @@ export class SimulatedRuntime {
     throw new RpcError(Code.UNKNOWN, `no IP addresses available in ${subnet}.0/24`);
   }
 
-  private get now_ms(): number {
-    return this.time.epoch_ms + Math.floor(this.time.now_ms);
+  private get nowMs(): number {
+    return this.time.epochMs + Math.floor(this.time.nowMs);
   }
 
   private exit(container: SimulatedContainer, exit: Exit): void {
     if (container.state.kind !== "running") return;
-    const { task, startedAt_ms, exited } = container.state;
-    container.state = { kind: "exited", task, startedAt_ms, finishedAt_ms: this.now_ms, exit };
+    const { task, startedAtMs, exited } = container.state;
+    container.state = { kind: "exited", task, startedAtMs, finishedAtMs: this.nowMs, exit };
     task.kill();
     this.options.observer?.exited(this.options.node, container.sandbox.pod);
     exited.resolve();

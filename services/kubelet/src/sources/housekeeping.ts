@@ -16,18 +16,18 @@ export interface HousekeepingDeps {
 
 /**
  * Every two seconds, stops orphaned pods and removes orphaned pod directories and mirror pods.
- * @param period_ms the period after the first round, which cleans up what an earlier kubelet has left
+ * @param periodMs the period after the first round, which cleans up what an earlier kubelet has left
  */
 export async function runHousekeeping(
   { workerDeps, podManager, sources, workers }: HousekeepingDeps,
   signal: AbortSignal,
-  period_ms = PERIOD_MS,
+  periodMs = PERIOD_MS,
 ): Promise<void> {
-  let delay_ms = PERIOD_MS;
+  let delayMs = PERIOD_MS;
   while (!signal.aborted) {
-    await sleep(workerDeps.clock, delay_ms, signal);
+    await sleep(workerDeps.clock, delayMs, signal);
     if (signal.aborted || !podManager.allSourcesReady()) continue;
-    delay_ms = period_ms;
+    delayMs = periodMs;
     try {
       stopOrphans(workerDeps, workers);
       await cleanupOrphanedPodDirs(workerDeps, workers);

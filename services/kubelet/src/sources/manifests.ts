@@ -16,14 +16,14 @@ export interface ManifestDeps {
 }
 
 /**
- * Reads the manifests of a directory (or a single one) at the start, after each change, and every `period_ms` milliseconds. Resolves
+ * Reads the manifests of a directory (or a single one) at the start, after each change, and every `periodMs` milliseconds. Resolves
  * when the signal is aborted.
  */
 export async function watchManifests(
   deps: ManifestDeps,
   path: string,
   nodeName: string,
-  period_ms: number,
+  periodMs: number,
   deliver: (pods: Pod[]) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -33,7 +33,7 @@ export async function watchManifests(
     const changed = changes.next();
     const pods = await dir.read();
     if (pods) deliver(pods);
-    await sleep(deps.clock, period_ms, changed, signal);
+    await sleep(deps.clock, periodMs, changed, signal);
     if (changed.aborted) await sleep(deps.clock, DEBOUNCE_MS, signal);
   }
   changes.close();

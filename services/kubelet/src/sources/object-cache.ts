@@ -21,10 +21,10 @@ import type { ApiClient } from "@flotilla/client";
 const TTL_MS = 500;
 /** How long to wait for the API server if a stale object is cached. It is short, because containers must restart without the API server. */
 const STALE_FALLBACK_TIMEOUT_MS = 1_000;
-const ENTRIES_MAX = 2_000;
+const MAX_ENTRIES = 2_000;
 
 interface Entry {
-  at_ms: number;
+  atMs: number;
   result: Promise<unknown>;
   /** The last version of the object. Undefined if it has never been found. */
   last?: { object: unknown };
@@ -54,16 +54,16 @@ export class ObjectCache {
 
   private get<T>(type: ResourceType<T>, namespace: string | undefined, name: string): Promise<T | undefined> {
     const key = `${type.resource}/${namespace}/${name}`;
-    const at_ms = this.clock.monotonic();
+    const atMs = this.clock.monotonic();
     const known = this.entries.get(key);
-    if (known && at_ms - known.at_ms < TTL_MS) return known.result as Promise<T | undefined>;
-    const entry: Entry = { at_ms, last: known?.last, result: Promise.resolve() };
+    if (known && atMs - known.atMs < TTL_MS) return known.result as Promise<T | undefined>;
+    const entry: Entry = { atMs, last: known?.last, result: Promise.resolve() };
     const result = this.fetch(entry, type, namespace, name);
     entry.result = result;
     this.entries.delete(key); // the map is sorted by age, so the entry moves to its end
     this.entries.set(key, entry);
     for (const oldest of this.entries.keys()) {
-      if (this.entries.size <= ENTRIES_MAX) break;
+      if (this.entries.size <= MAX_ENTRIES) break;
       this.entries.delete(oldest);
     }
     return result;
@@ -77,7 +77,7 @@ export class ObjectCache {
         return object;
       },
       (error) => {
-        entry.at_ms = Number.NEGATIVE_INFINITY; // the next call retries
+        entry.atMs = Number.NEGATIVE_INFINITY; // the next call retries
         if (isNotFound(error)) {
           entry.last = undefined;
           return undefined;

@@ -9,7 +9,7 @@ import { PodAdmitter, type PodAdmitterDeps } from "./pod-admitter.ts";
 async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
   const pod: Pod = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], nodeSelector: { disk: "ssd" } } };
   const calls: string[] = [];
-  const worker = { terminate: (_grace_s: number, { reason }: { reason: string }) => calls.push(reason) };
+  const worker = { terminate: (_graceSeconds: number, { reason }: { reason: string }) => calls.push(reason) };
   const deps = {
     clock: new FakeClock(),
     podCache: { peek() {} },

@@ -11,7 +11,7 @@ import { HASH_ANNOTATION, type Pod, SEEN_ANNOTATION, SOURCE_ANNOTATION } from ".
  * Parses the pods of a manifest. It adds the defaults that the API server would set, and a UID that is a hash of the content.
  * @throws Error if the manifest is invalid
  */
-export function parseManifest(text: string, file: string, nodeName: string, now_ms: number): Pod[] {
+export function parseManifest(text: string, file: string, nodeName: string, nowMs: number): Pod[] {
   const pods = parseAllDocuments(text, KUBERNETES_YAML)
     .map((document) => {
       if (document.errors[0]) throw new Error(document.errors[0].message);
@@ -26,11 +26,11 @@ export function parseManifest(text: string, file: string, nodeName: string, now_
     }
     const reference = referencesOfStaticPod(pod);
     if (reference) throw new Error(`static pods may not reference ${reference}`);
-    return withDefaults(pod, file, nodeName, now_ms);
+    return withDefaults(pod, file, nodeName, nowMs);
   });
 }
 
-function withDefaults(pod: Pod, file: string, nodeName: string, now_ms: number): Pod {
+function withDefaults(pod: Pod, file: string, nodeName: string, nowMs: number): Pod {
   const hash = createHash("md5").update(JSON.stringify(pod)).update(`host:${nodeName}`).update(`file:${file}`).digest("hex");
   applyAppArmorAnnotations(pod.spec, pod.metadata.annotations ?? {});
   return {
@@ -47,7 +47,7 @@ function withDefaults(pod: Pod, file: string, nodeName: string, now_ms: number):
       annotations: {
         ...pod.metadata.annotations,
         [HASH_ANNOTATION]: hash,
-        [SEEN_ANNOTATION]: rfc3339(now_ms),
+        [SEEN_ANNOTATION]: rfc3339(nowMs),
         [SOURCE_ANNOTATION]: "file",
       },
     },

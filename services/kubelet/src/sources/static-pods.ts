@@ -20,5 +20,5 @@ export async function runStaticPods(
   }
   // The PLEG makes the same call, and reports its errors.
   while (!signal.aborted && !(await deps.podCache.relist().catch(() => undefined))) await sleep(deps.clock, 50, signal);
-  await watchManifests(deps, config.manifestPath, config.nodeName, config.fileCheckFrequency_ms, deliver, signal);
+  await watchManifests(deps, config.manifestPath, config.nodeName, config.fileCheckFrequencyMs, deliver, signal);
 }

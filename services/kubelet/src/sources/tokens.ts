@@ -14,12 +14,12 @@ export class TokenManager {
     this.clock = clock;
   }
 
-  get = async (pod: Pod, audience: string | undefined, expiration_s: number): Promise<string> => {
+  get = async (pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string> => {
     const account = pod.spec?.serviceAccountName || "default";
-    const key = `${pod.metadata.uid}/${account}/${audience ?? ""}/${expiration_s}`;
+    const key = `${pod.metadata.uid}/${account}/${audience ?? ""}/${expirationSeconds}`;
     let token = this.issued.get(key);
     if (!token) {
-      token = new RenewedToken(this.clock, () => this.request(pod, account, audience, expiration_s));
+      token = new RenewedToken(this.clock, () => this.request(pod, account, audience, expirationSeconds));
       this.issued.set(key, token);
     }
     return token.current();

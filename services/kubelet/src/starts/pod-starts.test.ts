@@ -20,7 +20,7 @@ class SlowRuntime extends FakeRuntime {
 
 test("a sandbox that times out isn't created twice, and the pod eventually runs in it", async (t) => {
   const runtime = new SlowRuntime();
-  const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limit_ms: 20 }, podCIDRs: ["10.244.3.0/24"] } });
+  const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limitMs: 20 }, podCIDRs: ["10.244.3.0/24"] } });
   t.after(() => h.stop());
   await h.api.create(Pods, makePod("web"));
   await eventually("the event", () => h.events("FailedCreatePodSandBox").length > 0);
@@ -34,7 +34,7 @@ test("a sandbox that times out isn't created twice, and the pod eventually runs 
 
 test("a pod whose sandbox hangs can be deleted", async (t) => {
   const runtime = new SlowRuntime();
-  const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limit_ms: 20 }, podCIDRs: ["10.244.3.0/24"] } });
+  const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limitMs: 20 }, podCIDRs: ["10.244.3.0/24"] } });
   t.after(() => h.stop());
   await h.api.create(Pods, makePod("web"));
   await eventually("the event", () => h.events("FailedCreatePodSandBox").length > 0);

@@ -9,17 +9,17 @@ import { Code, RpcError } from "@flotilla/rpc";
 export class PodStarts {
   private readonly running = new Set<Promise<unknown>>();
   /** When the last call completed (monotonic). Earlier observations of the pod don't include its result. */
-  ended_ms = Number.NEGATIVE_INFINITY;
+  endedMs = Number.NEGATIVE_INFINITY;
 
-  /** Waits for a call for at most `limit_ms`. @throws RpcError DEADLINE_EXCEEDED on timeout, although the call continues */
-  async wait<T>(clock: Clock, limit_ms: number, call: Promise<T>): Promise<T> {
+  /** Waits for a call for at most `limitMs`. @throws RpcError DEADLINE_EXCEEDED on timeout, although the call continues */
+  async wait<T>(clock: Clock, limitMs: number, call: Promise<T>): Promise<T> {
     this.running.add(call);
     const forget = () => {
       this.running.delete(call);
-      this.ended_ms = clock.monotonic();
+      this.endedMs = clock.monotonic();
     };
     call.then(forget, forget);
-    return raceTimeout(clock, limit_ms, call, () => {
+    return raceTimeout(clock, limitMs, call, () => {
       throw new RpcError(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
     });
   }

@@ -12,7 +12,7 @@ const ORDER = ["remove", "finish", "begin", "prepare"] as const;
 export type Urgency = (typeof ORDER)[number] | "critical";
 
 /** A step that takes longer releases its slot, but keeps running. It may be hung, or waiting for a remote volume. */
-const HOLD_MS_MAX = { remove: 30_000, finish: 30_000, begin: 30_000, prepare: 1_000 };
+const MAX_HOLD_MS = { remove: 30_000, finish: 30_000, begin: 30_000, prepare: 1_000 };
 /**
  * A kubelet that gets no slot for this long starts one container without one. The holders may be frozen, and a host that is busy with other
  * work must still make progress.
@@ -24,8 +24,8 @@ const STARVED_MS = 30_000;
  */
 const BACKLOG_THRESHOLD = 10;
 /** The poll interval for a free slot. It is jittered, so that all kubelets have the same chance. */
-const POLL_INTERVAL_MS_MIN = 5;
-const POLL_INTERVAL_MS_MAX = 25;
+const MIN_POLL_INTERVAL_MS = 5;
+const MAX_POLL_INTERVAL_MS = 25;
 
 /** Removals are never canceled, since the pod must be cleaned up in any case. */
 const NEVER = new AbortController().signal;
@@ -36,7 +36,7 @@ export interface StartSettings {
   dir: string;
   count: number;
   /** How long the kubelet waits until one has started (upstream's --runtime-request-timeout). */
-  limit_ms: number;
+  limitMs: number;
 }
 
 interface Waiter {
@@ -52,13 +52,13 @@ export class StartQueue {
   private readonly deps: { clock: Clock; random: Random; slots: Slots };
   private readonly waiting = new Set<Waiter>();
   private polling = false;
-  private served_ms = 0;
+  private servedMs = 0;
   /** How long the kubelet waits until a container has started. A sandbox may take twice as long. */
-  readonly limit_ms: number;
+  readonly limitMs: number;
 
-  constructor(deps: StartQueue["deps"], limit_ms: number) {
+  constructor(deps: StartQueue["deps"], limitMs: number) {
     this.deps = deps;
-    this.limit_ms = limit_ms;
+    this.limitMs = limitMs;
   }
 
   /** Waits for a slot, then runs a cleanup step for a terminated pod. Critical pods don't wait. */
@@ -70,7 +70,7 @@ export class StartQueue {
   async run<T>(urgency: Urgency, signal: AbortSignal, start: () => Promise<T>): Promise<T> {
     if (urgency === "critical") return start();
     const release = await this.acquire(urgency, signal);
-    const timer = this.deps.clock.setTimeout(release, HOLD_MS_MAX[urgency]);
+    const timer = this.deps.clock.setTimeout(release, MAX_HOLD_MS[urgency]);
     try {
       return await start();
     } finally {
@@ -94,7 +94,7 @@ export class StartQueue {
         },
       };
       signal.addEventListener("abort", onAbort, { once: true });
-      if (this.waiting.size === 0) this.served_ms = this.deps.clock.monotonic();
+      if (this.waiting.size === 0) this.servedMs = this.deps.clock.monotonic();
       this.waiting.add(each);
       if (!this.polling) this.dispatch();
     });
@@ -105,14 +105,14 @@ export class StartQueue {
     const { clock, random, slots } = this.deps;
     this.polling = false;
     for (let next = this.next(); next; next = this.next()) {
-      const starved = clock.monotonic() - this.served_ms >= STARVED_MS;
+      const starved = clock.monotonic() - this.servedMs >= STARVED_MS;
       const slot = slots.tryAcquire(next.urgency !== "remove" && this.waiting.size > BACKLOG_THRESHOLD) ?? (starved ? () => {} : undefined);
       if (!slot) {
         this.polling = true;
-        clock.setTimeout(() => this.dispatch(), POLL_INTERVAL_MS_MIN + random.next() * (POLL_INTERVAL_MS_MAX - POLL_INTERVAL_MS_MIN));
+        clock.setTimeout(() => this.dispatch(), MIN_POLL_INTERVAL_MS + random.next() * (MAX_POLL_INTERVAL_MS - MIN_POLL_INTERVAL_MS));
         return;
       }
-      this.served_ms = clock.monotonic();
+      this.servedMs = clock.monotonic();
       this.waiting.delete(next);
       next.begin(once(slot));
     }

@@ -42,7 +42,7 @@ export function podConditions(
   main: readonly ContainerStatus[],
   sandboxReady: boolean,
   previous: readonly PodCondition[],
-  now_ms: number,
+  nowMs: number,
   extra: readonly ConditionResult[] = [],
 ): PodCondition[] {
   const containersReady = containersReadyCondition(pod, phase, init, main);
@@ -54,11 +54,11 @@ export function podConditions(
     { type: "PodScheduled", status: true },
     ...extra,
   ];
-  const kubeletOwned = results.map((v) => condition({ generation: pod.metadata.generation, ...v }, previous, now_ms));
+  const kubeletOwned = results.map((v) => condition({ generation: pod.metadata.generation, ...v }, previous, nowMs));
   return [...kubeletOwned, ...previous.filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !kubeletOwned.some((o) => o.type === c.type))];
 }
 
-function condition(v: ConditionResult, previous: readonly PodCondition[], now_ms: number): PodCondition {
+function condition(v: ConditionResult, previous: readonly PodCondition[], nowMs: number): PodCondition {
   const before = previous.find((c) => c.type === v.type);
   const status = v.status ? "True" : "False";
   return {
@@ -66,7 +66,7 @@ function condition(v: ConditionResult, previous: readonly PodCondition[], now_ms
     ...(v.generation ? { observedGeneration: v.generation } : {}),
     status,
     lastProbeTime: NEVER,
-    lastTransitionTime: transitionTime(before, status, now_ms),
+    lastTransitionTime: transitionTime(before, status, nowMs),
     ...(v.reason ? { reason: v.reason } : {}),
     ...(v.message ? { message: v.message } : {}),
   };

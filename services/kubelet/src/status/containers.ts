@@ -180,7 +180,7 @@ function withoutRecord(pod: Pod, container: Container, before: ContainerStatus, 
 }
 
 function stateOf(_pod: Pod, container: Container, current: ObservedContainer, input: ContainerStatusInput): State {
-  if (current.state === "running") return { running: { startedAt: rfc3339(current.startedAt_ms) } };
+  if (current.state === "running") return { running: { startedAt: rfc3339(current.startedAtMs) } };
   if (current.state === "exited") return { terminated: terminatedOf(container, current, input) };
   return { waiting: { reason: "ContainerCreating" } };
 }
@@ -192,8 +192,8 @@ function terminatedOf(container: Container, c: ObservedContainer, input: Contain
     reason: c.reason || (c.exitCode === 0 ? "Completed" : "Error"),
     ...(message ? { message } : {}),
     // As in upstream, a container that never started has the Unix epoch as its start time.
-    startedAt: rfc3339(c.startedAt_ms),
-    finishedAt: rfc3339(c.finishedAt_ms),
+    startedAt: rfc3339(c.startedAtMs),
+    finishedAt: rfc3339(c.finishedAtMs),
     containerID: `${input.runtimeName}://${c.id}`,
   } as NonNullable<State["terminated"]>;
 }

@@ -6,7 +6,7 @@ import type { Pod } from "../pods/pod.ts";
 import { generatePodStatus, type StatusInput } from "./generate.ts";
 
 function statusOf(pod: Pod, previous: PodStatus = {}, failure?: { reason: string; message: string }): PodStatus {
-  const input = { previous, hostIPs: [], now_ms: 0, runtimeName: "fake", startFailure: () => failure };
+  const input = { previous, hostIPs: [], nowMs: 0, runtimeName: "fake", startFailure: () => failure };
   return generatePodStatus(pod, emptyObservation("u"), input as unknown as StatusInput);
 }
 

@@ -39,7 +39,7 @@ export interface StatusInput extends ContainerStatusInput {
   /** The last status from before the kubelet began to stop the pod. */
   beforeTermination?: PodStatus | undefined;
   hostIPs: readonly string[];
-  now_ms: number;
+  nowMs: number;
   failure?: PodFailure;
   resize?: ResizeStatus;
 }
@@ -71,13 +71,13 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     ...observedGeneration(pod),
     phase,
     ...(why ? { reason: why.reason, message: why.message } : {}),
-    conditions: podConditions(pod, outcome, init, main, sandbox !== undefined, input.previous.conditions ?? [], input.now_ms, [
+    conditions: podConditions(pod, outcome, init, main, sandbox !== undefined, input.previous.conditions ?? [], input.nowMs, [
       ...restartCondition(pod, phase, restarting),
       ...extraConditions(input),
     ]),
     ...(input.hostIPs.length ? { hostIP: input.hostIPs[0], hostIPs: input.hostIPs.map((ip) => ({ ip })) } : {}),
     ...(ips.length ? { podIP: ips[0], podIPs: ips.map((ip) => ({ ip })) } : {}),
-    startTime: input.previous.startTime ?? rfc3339(input.now_ms),
+    startTime: input.previous.startTime ?? rfc3339(input.nowMs),
     ...(initContainers(pod).length ? { initContainerStatuses: init } : {}),
     containerStatuses: byName(main),
     ...podLevelResources(pod, input),
@@ -131,14 +131,14 @@ function extraConditions({ resize = {}, failure }: StatusInput): ConditionResult
   ];
 }
 
-function rejectedStatus(pod: Pod, { previous, failure, now_ms }: StatusInput): PodStatus {
+function rejectedStatus(pod: Pod, { previous, failure, nowMs }: StatusInput): PodStatus {
   return {
     ...observedGeneration(pod),
     phase: "Failed",
     reason: failure?.reason ?? previous.reason,
     message: failure?.message ?? previous.message,
     conditions: previous.conditions ?? [],
-    startTime: previous.startTime ?? rfc3339(now_ms),
+    startTime: previous.startTime ?? rfc3339(nowMs),
     qosClass: podQosClass(pod.spec),
   };
 }

@@ -6,7 +6,7 @@ import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
 import { DISRUPTION_TARGET, KUBELET_CONDITIONS } from "./conditions.ts";
 
 /** All pods of a node fail together when the API server is down, and must not flood it with retries when it recovers. */
-const RETRY = { initial_ms: 300, max_ms: 5_000, jitter: 0.5 };
+const RETRY = { initialMs: 300, maxMs: 5_000, jitter: 0.5 };
 /**
  * The minimum interval between two corrections of the same pod, as upstream. It prevents a hot loop with a client that keeps overwriting
  * the status.
@@ -35,7 +35,7 @@ interface Entry {
   /** The last version of the pod that arrived from the API during a write. */
   seen?: Pod | undefined;
   /** When a change by another client was last corrected (monotonic). */
-  corrected_ms: number;
+  correctedMs: number;
   /** Runs while a correction has to wait. */
   correction?: Timer | undefined;
 }
@@ -48,11 +48,11 @@ export class StatusManager {
   private readonly deps: StatusManagerDeps;
   private readonly entries = new Map<string, Entry>();
   private readonly shutdown: AbortSignal;
-  private readonly delay_ms: number;
+  private readonly delayMs: number;
 
-  /** @param delay_ms how long a write waits for further changes */
-  constructor(deps: StatusManagerDeps, shutdown: AbortSignal, delay_ms = 0) {
-    this.delay_ms = delay_ms;
+  /** @param delayMs how long a write waits for further changes */
+  constructor(deps: StatusManagerDeps, shutdown: AbortSignal, delayMs = 0) {
+    this.delayMs = delayMs;
     this.deps = deps;
     this.shutdown = shutdown;
   }
@@ -75,7 +75,7 @@ export class StatusManager {
       if (isDeepStrictEqual(entry.status, status)) return;
       entry.status = status;
     } else {
-      this.entries.set(pod.metadata.uid, { pod, status, corrected_ms: Number.NEGATIVE_INFINITY });
+      this.entries.set(pod.metadata.uid, { pod, status, correctedMs: Number.NEGATIVE_INFINITY });
     }
     this.scheduleWrite(pod.metadata.uid);
   }
@@ -97,12 +97,12 @@ export class StatusManager {
     if (Number(observed.metadata.resourceVersion) <= Number(entry.version)) return; // caused by the kubelet's last write, or older than that
     if (statusFingerprint(observed.status) === statusFingerprint(entry.status)) return;
     const { clock } = this.deps;
-    const wait_ms = entry.corrected_ms + CORRECTION_MS - clock.monotonic();
-    if (wait_ms > 0) {
-      entry.correction ??= clock.setTimeout(() => this.correct(uid, entry), wait_ms);
+    const waitMs = entry.correctedMs + CORRECTION_MS - clock.monotonic();
+    if (waitMs > 0) {
+      entry.correction ??= clock.setTimeout(() => this.correct(uid, entry), waitMs);
       return;
     }
-    entry.corrected_ms = clock.monotonic();
+    entry.correctedMs = clock.monotonic();
     entry.written = observed.status ?? {};
     this.scheduleWrite(uid);
   }
@@ -146,7 +146,7 @@ export class StatusManager {
   }
 
   private async write(entry: Entry): Promise<void> {
-    if (this.delay_ms > 0) await sleep(this.deps.clock, this.delay_ms);
+    if (this.delayMs > 0) await sleep(this.deps.clock, this.delayMs);
     const retries = new Backoff(RETRY, this.deps.random);
     while (!this.shutdown.aborted && this.entries.get(entry.pod.metadata.uid) === entry) {
       const target = this.deps.apiPod(entry.pod);

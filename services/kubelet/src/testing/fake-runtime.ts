@@ -9,9 +9,9 @@ interface FakeContainer {
   config: cri.ContainerConfig;
   state: cri.ContainerState;
   exitCode: number;
-  createdAt_ms: number;
-  startedAt_ms: number;
-  finishedAt_ms: number;
+  createdAtMs: number;
+  startedAtMs: number;
+  finishedAtMs: number;
   reason: string;
 }
 
@@ -20,7 +20,7 @@ interface FakeSandbox {
   config: cri.PodSandboxConfig;
   handler: string;
   ready: boolean;
-  createdAt_ms: number;
+  createdAtMs: number;
   ip: string;
 }
 
@@ -69,7 +69,7 @@ export class FakeRuntime implements Runtime {
     const id = `s${++this.serial}`;
     const hostNetwork = config.linux?.securityContext?.namespaceOptions?.network === cri.NamespaceMode.NODE;
     const ip = hostNetwork ? "" : `10.244.0.${this.serial}`;
-    this.sandboxes.set(id, { id, config, handler, ready: true, createdAt_ms: Date.now(), ip });
+    this.sandboxes.set(id, { id, config, handler, ready: true, createdAtMs: Date.now(), ip });
     return id;
   }
 
@@ -101,7 +101,7 @@ export class FakeRuntime implements Runtime {
       metadata: s.config.metadata,
       labels: s.config.labels,
       state: s.ready ? READY : NOTREADY,
-      createdAt: ns(s.createdAt_ms),
+      createdAt: ns(s.createdAtMs),
     };
   }
 
@@ -114,9 +114,9 @@ export class FakeRuntime implements Runtime {
       config,
       state: cri.ContainerState.CONTAINER_CREATED,
       exitCode: 0,
-      createdAt_ms: Date.now(),
-      startedAt_ms: 0,
-      finishedAt_ms: 0,
+      createdAtMs: Date.now(),
+      startedAtMs: 0,
+      finishedAtMs: 0,
       reason: "",
     });
     return id;
@@ -127,15 +127,15 @@ export class FakeRuntime implements Runtime {
     this.calls.push(`start ${c.config.metadata!.name}`);
     if (c.config.command[0] === "/missing") throw new RpcError(Code.UNKNOWN, 'exec: "/missing": no such file or directory');
     c.state = cri.ContainerState.CONTAINER_RUNNING;
-    c.startedAt_ms = Date.now();
+    c.startedAtMs = Date.now();
     const code = this.exits.get(c.config.metadata!.name);
     if (code !== undefined) this.exit(id, code);
   }
 
-  async stopContainer(id: string, timeout_s: number): Promise<void> {
+  async stopContainer(id: string, timeoutSeconds: number): Promise<void> {
     const c = this.containers.get(id);
     if (!c) throw NOT_FOUND;
-    this.calls.push(`stop ${c.config.metadata!.name} ${timeout_s}`);
+    this.calls.push(`stop ${c.config.metadata!.name} ${timeoutSeconds}`);
     this.exit(id, 143);
   }
 
@@ -143,7 +143,7 @@ export class FakeRuntime implements Runtime {
   exit(id: string, code: number): void {
     const c = this.containers.get(id)!;
     if (c.state !== cri.ContainerState.CONTAINER_RUNNING) return;
-    Object.assign(c, { state: cri.ContainerState.CONTAINER_EXITED, exitCode: code, finishedAt_ms: Date.now() });
+    Object.assign(c, { state: cri.ContainerState.CONTAINER_EXITED, exitCode: code, finishedAtMs: Date.now() });
     const containerEventType = cri.ContainerEventType.CONTAINER_STOPPED_EVENT;
     for (const { onEvent } of this.watchers) onEvent(cri.ContainerEventResponse.create({ containerId: id, containerEventType }));
   }
@@ -181,7 +181,7 @@ export class FakeRuntime implements Runtime {
           image: c.config.image,
           imageRef: "sha256:1",
           state: c.state,
-          createdAt: ns(c.createdAt_ms),
+          createdAt: ns(c.createdAtMs),
           labels: c.config.labels,
           annotations: c.config.annotations,
         }),
@@ -194,9 +194,9 @@ export class FakeRuntime implements Runtime {
       id,
       metadata: c.config.metadata,
       state: c.state,
-      createdAt: ns(c.createdAt_ms),
-      startedAt: ns(c.startedAt_ms),
-      finishedAt: ns(c.finishedAt_ms),
+      createdAt: ns(c.createdAtMs),
+      startedAt: ns(c.startedAtMs),
+      finishedAt: ns(c.finishedAtMs),
       exitCode: c.exitCode,
       image: c.config.image,
       imageRef: "sha256:1",

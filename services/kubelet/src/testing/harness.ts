@@ -57,8 +57,8 @@ export async function startHarness(options: HarnessOptions = {}) {
 
 /** Settings that allow all requests, for tests that aren't about authorization. */
 export const OPEN = {
-  authentication: { anonymous: true, webhook: { enabled: true, cacheTTL_ms: 0 } },
-  authorization: { mode: "AlwaysAllow", authorizedTTL_ms: 0, unauthorizedTTL_ms: 0 },
+  authentication: { anonymous: true, webhook: { enabled: true, cacheTTLMs: 0 } },
+  authorization: { mode: "AlwaysAllow", authorizedTTLMs: 0, unauthorizedTTLMs: 0 },
 } as const;
 
 function config(root: string): KubeletConfig {
@@ -88,17 +88,17 @@ function config(root: string): KubeletConfig {
     systemReserved: {},
     kubeReserved: {},
     allowedUnsafeSysctls: [],
-    eviction: { thresholds: [], pressureTransition_ms: 300_000, softGrace_s: 0 },
-    nodeStatusFrequency_ms: 1_000,
-    leaseDuration_s: 40,
-    syncFrequency_ms: 60_000,
-    starts: { dir: "", count: 4, limit_ms: 120_000 },
-    fileCheckFrequency_ms: 20_000,
-    maxContainerRestartPeriod_ms: 300_000,
+    eviction: { thresholds: [], pressureTransitionMs: 300_000, softGraceSeconds: 0 },
+    nodeStatusFrequencyMs: 1_000,
+    leaseDurationSeconds: 40,
+    syncFrequencyMs: 60_000,
+    starts: { dir: "", count: 4, limitMs: 120_000 },
+    fileCheckFrequencyMs: 20_000,
+    maxContainerRestartPeriodMs: 300_000,
     enableSystemLogQuery: false,
     imageVerification: { policy: "NeverVerifyPreloadedImages", allowlist: [] },
-    imageCollection: { high_percent: 100, low_percent: 80, minAge_ms: 0, maxAge_ms: 0 },
-    logRotation: { max_bytes: 10 * 1024 * 1024, maxFiles: 5, period_ms: 10_000 },
+    imageCollection: { highPercent: 100, lowPercent: 80, minAgeMs: 0, maxAgeMs: 0 },
+    logRotation: { maxBytes: 10 * 1024 * 1024, maxFiles: 5, periodMs: 10_000 },
     shutdownSteps: [],
     cgroupRoot: "",
     defaultRuntimeHandler: "",

@@ -25,7 +25,7 @@ const REQUEST_PREFIX = "faultfs.";
 /** One thread waits for requests, and the others run fsync. */
 const THREADS = "8";
 /** Each prepared volume has a process outside of its pod's limits, and any pod may have the annotation. */
-const MOUNTS_MAX = { pod: 8, node: 32 };
+const MAX_MOUNTS = { pod: 8, node: 32 };
 const MOUNT_POINT = /\/faultfs\/[^/]+\/\d+\/mount$/;
 
 export interface FaultFsDeps {
@@ -70,8 +70,8 @@ export class FaultFs {
     }
     if (!isWanted) return undefined;
     try {
-      requireFewer(MOUNTS_MAX.pod, "a pod", podDirectory(this.root, pod.metadata.uid));
-      requireFewer(MOUNTS_MAX.node, "a node", join(this.root, "pods"));
+      requireFewer(MAX_MOUNTS.pod, "a pod", podDirectory(this.root, pod.metadata.uid));
+      requireFewer(MAX_MOUNTS.node, "a node", join(this.root, "pods"));
       await this.start(directory, mustCheck ? source : await realpath(source), normalize(mount.mountPath));
       return target;
     } catch (error) {
@@ -85,9 +85,9 @@ export class FaultFs {
     if (annotated.includes(mountPath) && spec.containers.some(({ name }) => name === container.name)) return true;
     const files = (await readdir(this.root).catch(undefinedIfMissing)) ?? [];
     for (const file of files.filter((name) => name.startsWith(REQUEST_PREFIX))) {
-      const [expires_ms, ...mounts] = (await readFile(join(this.root, file), "utf8").catch(undefinedIfMissing))?.split("\n") ?? [];
+      const [expiresMs, ...mounts] = (await readFile(join(this.root, file), "utf8").catch(undefinedIfMissing))?.split("\n") ?? [];
       const isListed = mounts.includes(`${metadata.namespace}/${metadata.name}/${container.name}:${mountPath}`);
-      if (isListed && this.deps.clock.now() < Number(expires_ms)) return true;
+      if (isListed && this.deps.clock.now() < Number(expiresMs)) return true;
     }
     return false;
   }

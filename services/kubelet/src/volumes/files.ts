@@ -8,7 +8,7 @@ import { safeRelative } from "./plan.ts";
 
 export interface FileSources {
   objects: ObjectSource;
-  token(pod: Pod, audience: string | undefined, expiration_s: number): Promise<string>;
+  token(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string>;
   addresses: PodAddresses;
   allocatable: Record<string, string>;
 }

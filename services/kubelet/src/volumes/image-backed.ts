@@ -16,7 +16,7 @@ const imageMutex = new Mutex();
 export interface ImageBackedVolume {
   /** The PersistentVolume's path on this node. Deleting it deletes the volume. */
   directory: string;
-  size_bytes: number;
+  sizeBytes: number;
   mountOptions: readonly string[];
 }
 
@@ -27,7 +27,7 @@ export function mountImageBacked(exec: Exec, volume: ImageBackedVolume, target: 
   const image = imageOf(volume);
   return imageMutex.runExclusive(async () => {
     if (countMountsAt(target) > 0) return;
-    if (!existsSync(image)) await createImage(image, volume.size_bytes, (file) => format(exec, file));
+    if (!existsSync(image)) await createImage(image, volume.sizeBytes, (file) => format(exec, file));
     await mountImage(exec, image, target, volume.mountOptions);
   });
 }
@@ -50,7 +50,7 @@ export function expandImageBacked(exec: Exec, volume: ImageBackedVolume): Promis
     if (!canResizeOnline() && (await loopDeviceOf(exec, image))) {
       throw new RpcError(Code.FAILED_PRECONDITION, "without CAP_SYS_RESOURCE, a volume can't grow while it is in use; recreate its pods");
     }
-    await growImage(exec, image, volume.size_bytes);
+    await growImage(exec, image, volume.sizeBytes);
   });
 }
 

@@ -6,9 +6,9 @@ import { isMountPoint } from "./mount-table.ts";
 
 /**
  * Mounts a tmpfs, and returns whether this worked. A user namespace may not allow it, and the volume is an ordinary directory then.
- * @param size_bytes 0 means the kernel's default
+ * @param sizeBytes 0 means the kernel's default
  */
-export type MountTmpfs = (path: string, size_bytes: number) => Promise<boolean>;
+export type MountTmpfs = (path: string, sizeBytes: number) => Promise<boolean>;
 
 /**
  * The `noswap` option keeps a tmpfs out of swap. Linux has it since 6.4, and rejects it in a user namespace. The first mount detects
@@ -16,8 +16,8 @@ export type MountTmpfs = (path: string, size_bytes: number) => Promise<boolean>;
  */
 export function tmpfsMounter(exec: Exec): MountTmpfs {
   let hasNoSwap: boolean | undefined;
-  return async (path, size_bytes) => {
-    const size = size_bytes > 0 ? [`-osize=${size_bytes}`] : [];
+  return async (path, sizeBytes) => {
+    const size = sizeBytes > 0 ? [`-osize=${sizeBytes}`] : [];
     const mount = (...options: string[]) =>
       exec("mount", ["-t", "tmpfs", ...size, ...options, "tmpfs", path]).then(
         () => true,
@@ -34,10 +34,10 @@ export function tmpfsMounter(exec: Exec): MountTmpfs {
  * A volume that has files on the disk stays there. Running containers would keep seeing the covered files, and so their tokens
  * would expire.
  */
-export async function ensureTmpfs(mountTmpfs: MountTmpfs, path: string, size_bytes: () => number): Promise<void> {
+export async function ensureTmpfs(mountTmpfs: MountTmpfs, path: string, sizeBytes: () => number): Promise<void> {
   if (await hasFiles(path)) return;
   await mkdir(path, { recursive: true });
-  if (!(await isMountPoint(path))) await mountTmpfs(path, size_bytes());
+  if (!(await isMountPoint(path))) await mountTmpfs(path, sizeBytes());
 }
 
 /** Whether a pod can use a tmpfs. One with a user namespace needs an ID-mapped mount, which tmpfs supports since Linux 6.3. */

@@ -19,7 +19,7 @@ import { expandImageBacked, mountImageBacked } from "./image-backed.ts";
 import { ensureTmpfs, type MountTmpfs, tmpfsMounter } from "./in-memory.ts";
 import { expandLocal, mountLocal } from "./local.ts";
 import type { VolumeMounter, VolumeSources } from "./manager.ts";
-import { memoryDir_bytes } from "./memory-size.ts";
+import { memoryDirBytes } from "./memory-size.ts";
 import { isMountPoint } from "./mount-table.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
@@ -77,7 +77,7 @@ export class LinuxMounter implements VolumeMounter {
         if (volume.emptyDir?.medium && !plan.memory) throw new Error(`unknown storage medium ${JSON.stringify(volume.emptyDir.medium)}`);
         // A tmpfs can only be missing after a restart. If this node allows none, it isn't retried at each sync.
         if (plan.memory && isMounted && existsSync(plan.path)) return plan.path;
-        await this.emptyDir(plan, fsGroup, plan.memory ? memoryDir_bytes(pod, plan.sizeLimit, sources.allocatable) : 0);
+        await this.emptyDir(plan, fsGroup, plan.memory ? memoryDirBytes(pod, plan.sizeLimit, sources.allocatable) : 0);
         return plan.path;
       case "hostPath": {
         const path = onHost(this.hostPathMounts, plan.path);
@@ -140,7 +140,7 @@ export class LinuxMounter implements VolumeMounter {
     const { exec, localExpansion } = this.deps;
     const { name = "", uid = "" } = persistent.metadata;
     const use = { name, driver: "local-path", handle: uid, size: storageCapacity(persistent), readOnly };
-    const volume = { directory, size_bytes: quantityValue(use.size), mountOptions: persistent.spec?.mountOptions ?? [] };
+    const volume = { directory, sizeBytes: quantityValue(use.size), mountOptions: persistent.spec?.mountOptions ?? [] };
     // An expansion that had to wait for the previous pods to exit comes before the mount.
     if (!mounted) localExpansion?.forget(use);
     const expander = { expands: async () => true, expand: () => expandImageBacked(exec, volume), isFinal: () => true };
@@ -153,7 +153,7 @@ export class LinuxMounter implements VolumeMounter {
   private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {
     const files = await volumeFiles(pod, volume, sources);
     if (!volume.configMap && this.deps.keepsSecretsInMemory?.(pod)) {
-      await ensureTmpfs(this.mountTmpfs, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
+      await ensureTmpfs(this.mountTmpfs, path, () => memoryDirBytes(pod, undefined, sources.allocatable));
     }
     // These are upstream's permissions. Containers still can't write there, because the mount is read-only.
     const mode = volume.configMap ? 0o777 : 0o1777;
@@ -172,12 +172,12 @@ export class LinuxMounter implements VolumeMounter {
     this.owned.add(key);
   }
 
-  private async emptyDir(plan: Extract<VolumePlan, { kind: "emptyDir" }>, fsGroup: number | undefined, size_bytes: number): Promise<void> {
+  private async emptyDir(plan: Extract<VolumePlan, { kind: "emptyDir" }>, fsGroup: number | undefined, sizeBytes: number): Promise<void> {
     const exists = await lstat(plan.path).catch(undefinedIfMissing);
     // After a reboot, only the directory is left on which the tmpfs was mounted.
     if (exists && (!plan.memory || (await isMountPoint(plan.path)))) return;
     await mkdir(plan.path, { recursive: true });
-    if (plan.memory && !(await this.mountTmpfs(plan.path, size_bytes)) && exists) return;
+    if (plan.memory && !(await this.mountTmpfs(plan.path, sizeBytes)) && exists) return;
     // A tmpfs begins with the sticky bit, as /tmp has it: users can't delete each other's files. Upstream leaves it there.
     await chmod(plan.path, 0o777 + (plan.memory ? 0o1000 : 0) + (fsGroup === undefined ? 0 : 0o2000));
     if (fsGroup !== undefined) await chown(plan.path, 0, fsGroup);

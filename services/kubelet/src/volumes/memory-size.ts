@@ -6,7 +6,7 @@ import { bytes } from "../pods/quantity.ts";
  * Returns the size limit of a memory-backed emptyDir, in bytes: the minimum of its sizeLimit, the pod's limit and the node's memory. 0
  * means no limit.
  */
-export function memoryDir_bytes(pod: Pod, sizeLimit: string | undefined, allocatable: Record<string, string>): number {
+export function memoryDirBytes(pod: Pod, sizeLimit: string | undefined, allocatable: Record<string, string>): number {
   // If one container has no limit, the pod may use the whole memory of the node.
   const isLimited = ({ resources }: Pick<Container, "resources">) => resources?.limits?.["memory"] !== undefined;
   const limited = isLimited(pod.spec) || pod.spec.containers.every(isLimited);

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import type { Pod } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import { volumeFiles } from "./files.ts";
-import { memoryDir_bytes } from "./memory-size.ts";
+import { memoryDirBytes } from "./memory-size.ts";
 import { planVolume, safeRelative } from "./plan.ts";
 
 const entries = (files: Record<string, string>) =>
@@ -114,7 +114,7 @@ test("the size of a memory-backed emptyDir is bounded by its sizeLimit, its pod 
     spec: { containers: limits.map((memory, i) => ({ name: `c${i}`, resources: memory ? { limits: { memory } } : {} })) },
   });
   const node = { memory: "100Mi" };
-  const size = (pod: Pod, limit?: string) => memoryDir_bytes(pod, limit, node) / 2 ** 20;
+  const size = (pod: Pod, limit?: string) => memoryDirBytes(pod, limit, node) / 2 ** 20;
   assert.deepEqual([size(withLimits(undefined)), size(withLimits(undefined), "10Mi"), size(withLimits(undefined), "1Gi")], [100, 10, 100]);
   assert.deepEqual([size(withLimits("20Mi", "30Mi")), size(withLimits("20Mi", undefined))], [50, 100]);
 });

@@ -19,6 +19,6 @@ export function attachProbes(deps: AttachProbesDeps, pod: Pod, observed: Observe
     const container = allContainers(pod).find((c) => c.name === observedContainer.name);
     if (!container) continue;
     const before = reported.find((s) => s.containerID?.endsWith(`://${observedContainer.id}`));
-    deps.probes.add(pod, container, observedContainer.id, podIP, observedContainer.startedAt_ms, before);
+    deps.probes.add(pod, container, observedContainer.id, podIP, observedContainer.startedAtMs, before);
   }
 }

@@ -7,7 +7,7 @@ import { makePod, NODE, startHarness } from "../testing/harness.ts";
 
 let h: Awaited<ReturnType<typeof startHarness>>;
 before(async () => {
-  h = await startHarness({ config: { syncFrequency_ms: 60_000 } });
+  h = await startHarness({ config: { syncFrequencyMs: 60_000 } });
   await eventually("the node", () => h.node());
   await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
 });
@@ -49,6 +49,6 @@ test("a resize resets a container's backoff", async () => {
   const body = { spec: { containers: containers("64Mi") } };
   await h.api.patch(Pods, "hungry", { type: "strategic", body }, { namespace: "default", subresource: "resize" });
   const second = await eventually("the restart", () => statusOf("hungry")!.restartCount === 2 && statusOf("hungry"));
-  const waited_ms = Date.parse(second.state!.running!.startedAt!) - Date.parse(second.lastState!.terminated!.finishedAt!);
-  assert.ok(waited_ms < BACKOFF_INITIAL_MS - 1_000, `it has waited for ${waited_ms} ms`);
+  const waitedMs = Date.parse(second.state!.running!.startedAt!) - Date.parse(second.lastState!.terminated!.finishedAt!);
+  assert.ok(waitedMs < BACKOFF_INITIAL_MS - 1_000, `it has waited for ${waitedMs} ms`);
 });

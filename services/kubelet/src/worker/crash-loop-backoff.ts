@@ -16,12 +16,12 @@ export function backoffKey(pod: Pod, container: Container): string {
 
 /**
  * Returns when a container last exited, or undefined if it is running or has never run.
- * @param restartedAll_ms counts as the exit if the container was removed by RestartAllContainers
+ * @param restartedAllMs counts as the exit if the container was removed by RestartAllContainers
  */
-export function exitedAt_ms(observed: ObservedPod, container: Container, restartedAll_ms: number | undefined): number | undefined {
+export function exitedAtMs(observed: ObservedPod, container: Container, restartedAllMs: number | undefined): number | undefined {
   const last = latest(observed, container.name);
-  if (!last) return restartedAll_ms;
-  return last.state === "exited" ? last.finishedAt_ms : undefined;
+  if (!last) return restartedAllMs;
+  return last.state === "exited" ? last.finishedAtMs : undefined;
 }
 
 /**
@@ -29,9 +29,9 @@ export function exitedAt_ms(observed: ObservedPod, container: Container, restart
  * run's exit is used then. Such a container only waits if it ran for less than its delay.
  * @param observed the pod before this sync stopped any container
  */
-export function backoffSince_ms(observed: ObservedPod, container: Container, restartedAll_ms: number | undefined): number | undefined {
-  if (latest(observed, container.name)?.state !== "running") return exitedAt_ms(observed, container, restartedAll_ms);
-  return observed.containers.find(({ name, state }) => name === container.name && state === "exited")?.finishedAt_ms;
+export function backoffSinceMs(observed: ObservedPod, container: Container, restartedAllMs: number | undefined): number | undefined {
+  if (latest(observed, container.name)?.state !== "running") return exitedAtMs(observed, container, restartedAllMs);
+  return observed.containers.find(({ name, state }) => name === container.name && state === "exited")?.finishedAtMs;
 }
 
 /**
@@ -39,19 +39,19 @@ export function backoffSince_ms(observed: ObservedPod, container: Container, res
  * up to 5 minutes. @throws StartError (CrashLoopBackOff) if it has to wait
  */
 export function checkBackoff(
-  deps: { clock: Clock; restarts: Pick<KeyedBackoff, "delay_ms" | "next" | "remaining_ms"> },
+  deps: { clock: Clock; restarts: Pick<KeyedBackoff, "delayMs" | "next" | "remainingMs"> },
   pod: Pod,
   container: Container,
-  exited_ms: number | undefined,
+  exitedMs: number | undefined,
   emit: EmitEvent,
 ): void {
-  if (exited_ms === undefined) return;
+  if (exitedMs === undefined) return;
   const key = backoffKey(pod, container);
-  const finished_ms = exited_ms || deps.clock.now();
-  if (deps.restarts.remaining_ms(key, finished_ms, deps.clock.now()) > 0) {
+  const finishedMs = exitedMs || deps.clock.now();
+  if (deps.restarts.remainingMs(key, finishedMs, deps.clock.now()) > 0) {
     emit("Warning", "BackOff", `Back-off restarting failed container ${container.name} in pod ${describePod(pod)}`);
-    const delay = formatDuration(Math.round(deps.restarts.delay_ms(key) / 1000) * 1000);
+    const delay = formatDuration(Math.round(deps.restarts.delayMs(key) / 1000) * 1000);
     throw new StartError("CrashLoopBackOff", `back-off ${delay} restarting failed container=${container.name} pod=${describePod(pod)}`);
   }
-  deps.restarts.next(key, finished_ms);
+  deps.restarts.next(key, finishedMs);
 }

@@ -24,7 +24,7 @@ export interface NodeInfo {
   /** The node's IPs, primary first. */
   hostIPs(): readonly string[];
   allocatable(): Record<string, string>;
-  memory_bytes: number;
+  memoryBytes: number;
   /** The lowest oom_score_adj that containers can get on this node. */
   oomScoreAdjMin: number;
   runtimeName(): string;
@@ -45,7 +45,7 @@ export interface ApiReader extends ObjectSource, ClaimSource, CsiSource {
   services(pod: Pod): Promise<readonly Service[]>;
   runtimeClass(name: string): Promise<RuntimeClass | undefined>;
   pullSecrets(pod: Pod): Promise<Secret[]>;
-  token(pod: Pod, audience: string | undefined, expiration_s: number): Promise<string>;
+  token(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string>;
   /** Called when a pod is removed, so that its tokens can be dropped. */
   forget(uid: string): void;
 }
@@ -91,7 +91,7 @@ export interface WorkerDeps {
   /** The runtime handler of static pods without a RuntimeClass. "" means the default one. */
   staticPodRuntimeHandler: string;
   /** The longest time between two syncs of a pod (upstream's --sync-frequency). */
-  syncPeriod_ms: number;
+  syncPeriodMs: number;
   /** Undefined if tracing is off. */
   tracer?: Tracer | undefined;
   /** Undefined if metrics are disabled. */

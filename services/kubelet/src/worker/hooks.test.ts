@@ -60,7 +60,7 @@ test("a failed hook has upstream's message, with the output of its command", asy
 
 test("a hook without a timeout runs as long as it needs, unless its pod is terminated", async (t) => {
   const clock = new FakeClock();
-  const execSync = t.mock.fn(async (_id: string, _command: string[], _timeout_s: number) => ({ exitCode: 0 }));
+  const execSync = t.mock.fn(async (_id: string, _command: string[], _timeoutSeconds: number) => ({ exitCode: 0 }));
   const deps = { clock, runtime: { execSync } } as never;
   const ending = new AbortController();
   await runHook(deps, { exec: { command: ["a"] } }, target, ending.signal);

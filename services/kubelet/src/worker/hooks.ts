@@ -9,7 +9,7 @@ import type { WorkerDeps } from "./deps.ts";
 export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>;
 
 /** A hook's output becomes part of the pod's status, which the API server would reject if it were huge. */
-const OUTPUT_BYTES_MAX = 10 * 1024;
+const MAX_OUTPUT_BYTES = 10 * 1024;
 
 /** A hook's timeout in milliseconds, or a signal that aborts it. */
 type Limit = number | AbortSignal;
@@ -33,8 +33,8 @@ export async function runHook(
     if (!target) throw failure(what, unknownPortMessage(hook.httpGet.port));
     await request(deps, pod, target, limit).catch((error) => Promise.reject(failure(what, messageOf(error))));
   } else if (hook.sleep) {
-    const sleep_ms = Number(hook.sleep.seconds) * 1000;
-    await (typeof limit === "number" ? sleep(deps.clock, Math.min(sleep_ms, limit)) : sleep(deps.clock, sleep_ms, limit));
+    const sleepMs = Number(hook.sleep.seconds) * 1000;
+    await (typeof limit === "number" ? sleep(deps.clock, Math.min(sleepMs, limit)) : sleep(deps.clock, sleepMs, limit));
   } else if (hook.tcpSocket) {
     // The API only accepts this field for backward compatibility. Upstream has never implemented it.
     throw new Error("Cannot run handler: invalid handler: tcpSocket");
@@ -42,10 +42,15 @@ export async function runHook(
 }
 
 /** Runs a command in a container. Returns why it has failed and what it has written, or undefined if it has succeeded. */
-async function execute(deps: Pick<WorkerDeps, "runtime">, id: string, command: string[], timeout_s: number): Promise<string | undefined> {
-  const textOf = (...outputs: Uint8Array[]) => Buffer.concat(outputs).toString("utf8", 0, OUTPUT_BYTES_MAX);
+async function execute(
+  deps: Pick<WorkerDeps, "runtime">,
+  id: string,
+  command: string[],
+  timeoutSeconds: number,
+): Promise<string | undefined> {
+  const textOf = (...outputs: Uint8Array[]) => Buffer.concat(outputs).toString("utf8", 0, MAX_OUTPUT_BYTES);
   try {
-    const { exitCode, stdout, stderr } = await deps.runtime.execSync(id, command, timeout_s);
+    const { exitCode, stdout, stderr } = await deps.runtime.execSync(id, command, timeoutSeconds);
     if (exitCode === 0) return undefined;
     return `command '${command.join(" ")}' exited with ${exitCode}: ${textOf(stderr)}, message: ${JSON.stringify(textOf(stdout, stderr))}`;
   } catch (error) {

@@ -7,7 +7,7 @@ import type { KillDeps, WorkerDeps } from "./deps.ts";
 import { runHook } from "./hooks.ts";
 
 /** The shortest time between SIGTERM and SIGKILL, even if the preStop hook has used up the grace period (as upstream). */
-const GRACE_MIN_S = 2;
+const MIN_GRACE_SECONDS = 2;
 
 /**
  * Stops a container. Its preStop hook runs first, then it gets SIGTERM, and SIGKILL when the grace period expires.
@@ -17,32 +17,33 @@ export async function killContainer(
   deps: KillDeps,
   pod: Pod,
   observed: ObservedContainer,
-  grace_s: number,
+  graceSeconds: number,
   message?: string,
   barrier?: Promise<unknown>,
 ): Promise<void> {
   const container = allContainers(pod).find((c) => c.name === observed.name);
   deps.events.emit(pod, "Normal", "Killing", message ?? `Stopping container ${observed.name}`, container);
-  const deadline_ms = deps.clock.monotonic() + grace_s * 1000;
-  if (container?.lifecycle?.preStop && grace_s > 0 && observed.state === "running") await preStop(deps, pod, container, observed, grace_s);
-  if (barrier) await raceTimeout(deps.clock, deadline_ms - deps.clock.monotonic(), barrier);
-  const left_s = Math.ceil((deadline_ms - deps.clock.monotonic()) / 1000);
-  const timeout_s = grace_s === 0 ? 0 : Math.max(left_s, Math.min(GRACE_MIN_S, grace_s));
+  const deadlineMs = deps.clock.monotonic() + graceSeconds * 1000;
+  if (container?.lifecycle?.preStop && graceSeconds > 0 && observed.state === "running")
+    await preStop(deps, pod, container, observed, graceSeconds);
+  if (barrier) await raceTimeout(deps.clock, deadlineMs - deps.clock.monotonic(), barrier);
+  const leftSeconds = Math.ceil((deadlineMs - deps.clock.monotonic()) / 1000);
+  const timeoutSeconds = graceSeconds === 0 ? 0 : Math.max(leftSeconds, Math.min(MIN_GRACE_SECONDS, graceSeconds));
   try {
-    await deps.runtime.stopContainer(observed.id, timeout_s);
+    await deps.runtime.stopContainer(observed.id, timeoutSeconds);
   } catch (error) {
     if (!isRpcNotFound(error)) throw error;
   }
 }
 
-async function preStop(deps: KillDeps, pod: Pod, container: Container, observed: ObservedContainer, grace_s: number): Promise<void> {
+async function preStop(deps: KillDeps, pod: Pod, container: Container, observed: ObservedContainer, graceSeconds: number): Promise<void> {
   const podIP = deps.podCache.peek(pod.metadata.uid)?.sandboxes[0]?.ips[0] ?? deps.node.hostIPs()[0]!;
   const target = { pod, container, containerId: observed.id, podIP };
-  const hook = runHook(deps, container.lifecycle!.preStop!, target, grace_s * 1000).catch((error) => {
+  const hook = runHook(deps, container.lifecycle!.preStop!, target, graceSeconds * 1000).catch((error) => {
     deps.events.emit(pod, "Warning", "FailedPreStopHook", "PreStopHook failed", container);
     deps.log.warn("preStop hook failed", { pod: pod.metadata.name, container: container.name, error: messageOf(error) });
   });
-  await raceTimeout(deps.clock, grace_s * 1000, hook);
+  await raceTimeout(deps.clock, graceSeconds * 1000, hook);
 }
 
 /**
@@ -53,16 +54,16 @@ export async function killPod(
   deps: KillDeps & Pick<WorkerDeps, "starts">,
   pod: Pod,
   observed: ObservedPod,
-  grace_s: number,
+  graceSeconds: number,
 ): Promise<void> {
   const sidecars = initContainers(pod)
     .filter(isSidecar)
     .map((c) => c.name);
   const alive = observed.containers.filter((c) => c.state === "running" || c.state === "unknown");
-  const kills = alive.filter((c) => !sidecars.includes(c.name)).map((c) => killContainer(deps, pod, c, grace_s));
+  const kills = alive.filter((c) => !sidecars.includes(c.name)).map((c) => killContainer(deps, pod, c, graceSeconds));
   for (const name of sidecars.toReversed()) {
     const barrier = Promise.allSettled([...kills]);
-    kills.push(...alive.filter((c) => c.name === name).map((c) => killContainer(deps, pod, c, grace_s, undefined, barrier)));
+    kills.push(...alive.filter((c) => c.name === name).map((c) => killContainer(deps, pod, c, graceSeconds, undefined, barrier)));
   }
   await all(kills);
   await all(

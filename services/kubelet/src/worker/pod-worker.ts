@@ -12,7 +12,7 @@ import type { PendingResize } from "./resize/order.ts";
 import { syncPod } from "./sync.ts";
 
 const RETRY_INITIAL_MS = 500;
-const RETRY_MAX_MS = 10_000;
+const MAX_RETRY_MS = 10_000;
 /** Debounces the status updates of a terminating pod. */
 const STATUS_DEBOUNCE_MS = 200;
 
@@ -20,7 +20,7 @@ const STATUS_DEBOUNCE_MS = 200;
 export type WorkerPhase =
   | { kind: "syncing" }
   /** The containers are being stopped. */
-  | { kind: "terminating"; grace_s: number; failure?: PodFailure }
+  | { kind: "terminating"; graceSeconds: number; failure?: PodFailure }
   /** No container runs anymore, but their records and the pod's status are kept. */
   | { kind: "terminated" }
   /** The pod has been completely removed from this node. */
@@ -104,16 +104,17 @@ export class PodWorker {
   }
 
   /** Terminates the pod permanently. With a `failure`, its status becomes Failed with this reason. */
-  terminate(grace_s: number, failure?: PodFailure): void {
+  terminate(graceSeconds: number, failure?: PodFailure): void {
     if (this.phase.kind === "syncing") {
-      this.phase = { kind: "terminating", grace_s, failure };
+      this.phase = { kind: "terminating", graceSeconds, failure };
       this.deps.probes.stopLiveness(this.pod.metadata.uid);
       this.current.abort();
-    } else if (this.phase.kind === "terminating" && grace_s < this.phase.grace_s) {
+    } else if (this.phase.kind === "terminating" && graceSeconds < this.phase.graceSeconds) {
       // The new grace period is shorter than the one before, so the pod is stopped again without waiting.
-      this.phase = { ...this.phase, grace_s };
+      this.phase = { ...this.phase, graceSeconds };
       const observed = this.deps.podCache.peek(this.pod.metadata.uid);
-      if (observed) killPod(this.deps, this.pod, observed, grace_s).catch((error) => this.deps.log.warn("could not stop pod", { error }));
+      if (observed)
+        killPod(this.deps, this.pod, observed, graceSeconds).catch((error) => this.deps.log.warn("could not stop pod", { error }));
     }
     this.wake();
   }
@@ -128,29 +129,29 @@ export class PodWorker {
       this.dirty = false;
       this.wakeUp = new AbortController();
       const record = this.measureStep();
-      let delay_ms: number;
+      let delayMs: number;
       try {
-        delay_ms = await (this.deps.tracer ? this.tracedStep(this.deps.tracer) : this.step());
+        delayMs = await (this.deps.tracer ? this.tracedStep(this.deps.tracer) : this.step());
         this.failures = 0;
       } catch (error) {
-        delay_ms = this.failed(error);
+        delayMs = this.failed(error);
       }
       record();
-      if (this.dirty || delay_ms <= 0) continue;
-      await sleep(this.deps.clock, delay_ms, this.wakeUp.signal, this.shutdown);
+      if (this.dirty || delayMs <= 0) continue;
+      await sleep(this.deps.clock, delayMs, this.wakeUp.signal, this.shutdown);
     }
   }
 
   /** Starts timing a step. The result records its duration. */
   private measureStep(): () => void {
     const { clock, metrics } = this.deps;
-    const started_ms = clock.monotonic();
+    const startedMs = clock.monotonic();
     const { kind } = this.phase;
     const operation = kind === "syncing" ? this.nextSync : kind === "terminating" ? "kill" : "terminated";
     this.nextSync = "sync";
     return () => {
       // The steps of a terminated pod do nothing until it is deleted.
-      if (operation !== "terminated" || this.phase.kind === "removed") metrics?.podSynced(operation, clock.monotonic() - started_ms);
+      if (operation !== "terminated" || this.phase.kind === "removed") metrics?.podSynced(operation, clock.monotonic() - startedMs);
     };
   }
 
@@ -181,8 +182,8 @@ export class PodWorker {
 
   private async sync(): Promise<number> {
     this.current = new AbortController();
-    const untilDeadline_ms = this.deadlineIn_ms();
-    if (untilDeadline_ms <= 0) {
+    const untilDeadlineMs = this.deadlineInMs();
+    if (untilDeadlineMs <= 0) {
       const message = "Pod was active on the node longer than the specified deadline";
       this.deps.events.emit(this.pod, "Normal", "DeadlineExceeded", message);
       this.terminate(gracePeriodOf(this.pod), { reason: "DeadlineExceeded", message });
@@ -193,16 +194,16 @@ export class PodWorker {
     if (this.state.resources.decide(this.deps, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.callbacks.freed();
     const result = await syncPod(this.deps, this.allocated, this.state, this.current.signal);
     if (result.kind === "again") return 0;
-    if (result.kind === "wait") return Math.min(result.delay_ms, untilDeadline_ms);
+    if (result.kind === "wait") return Math.min(result.delayMs, untilDeadlineMs);
     this.terminate(gracePeriodOf(this.pod));
     return 0;
   }
 
-  private deadlineIn_ms(): number {
-    const limit_s = this.pod.spec?.activeDeadlineSeconds;
+  private deadlineInMs(): number {
+    const limitSeconds = this.pod.spec?.activeDeadlineSeconds;
     const startTime = this.deps.status.current(this.pod).startTime as string | undefined;
-    if (limit_s === undefined || !startTime) return Number.POSITIVE_INFINITY;
-    return Date.parse(startTime) + Number(limit_s) * 1000 - this.deps.clock.now();
+    if (limitSeconds === undefined || !startTime) return Number.POSITIVE_INFINITY;
+    return Date.parse(startTime) + Number(limitSeconds) * 1000 - this.deps.clock.now();
   }
 
   private async stop(): Promise<number> {
@@ -210,8 +211,8 @@ export class PodWorker {
     const uid = this.pod.metadata.uid;
     const before = await this.deps.podCache.observe(uid);
     await publish(this.deps, this.allocated, before, this.state, { failure: phase.failure, terminal: false });
-    await this.publishDuring(killPod(this.deps, this.pod, before, phase.grace_s), phase.failure);
-    this.state.acted_ms = this.deps.clock.monotonic();
+    await this.publishDuring(killPod(this.deps, this.pod, before, phase.graceSeconds), phase.failure);
+    this.state.actedMs = this.deps.clock.monotonic();
     const after = await this.deps.podCache.observe(uid);
     if (after.containers.some((c) => c.state === "running")) return 100;
     this.deps.probes.retain(uid, new Set());
@@ -229,13 +230,13 @@ export class PodWorker {
    * exits still change the pod's status. It must be published, because Services may still route to the pod.
    */
   private async publishDuring(stopping: Promise<void>, failure: PodFailure | undefined): Promise<void> {
-    const { clock, log, podCache, syncPeriod_ms } = this.deps;
+    const { clock, log, podCache, syncPeriodMs } = this.deps;
     const stopped = new AbortController();
     const stopDone = stopping.finally(() => stopped.abort());
     stopDone.catch(() => {}); // the caller gets this error below
     while (!stopped.signal.aborted) {
       this.wakeUp = new AbortController();
-      await sleep(clock, syncPeriod_ms, this.wakeUp.signal, stopped.signal);
+      await sleep(clock, syncPeriodMs, this.wakeUp.signal, stopped.signal);
       // Most pods terminate immediately and need no intermediate status.
       await sleep(clock, STATUS_DEBOUNCE_MS, stopped.signal);
       if (stopped.signal.aborted) break;
@@ -251,7 +252,7 @@ export class PodWorker {
 
   private async finish(): Promise<number> {
     const deleted = this.pod.metadata.deletionTimestamp !== undefined;
-    if (!deleted && !this.removed) return this.deps.syncPeriod_ms;
+    if (!deleted && !this.removed) return this.deps.syncPeriodMs;
     if (!isStaticPod(this.pod) && !this.removed) await this.callbacks.confirmDeletion(this.pod);
     await removePodFromRuntime(this.deps, this.pod);
     const uid = this.pod.metadata.uid;
@@ -280,6 +281,6 @@ export class PodWorker {
       pod: `${this.pod.metadata.namespace}/${this.pod.metadata.name}`,
       error: messageOf(error),
     });
-    return Math.min(RETRY_INITIAL_MS * 2 ** (this.failures - 1), RETRY_MAX_MS);
+    return Math.min(RETRY_INITIAL_MS * 2 ** (this.failures - 1), MAX_RETRY_MS);
   }
 }

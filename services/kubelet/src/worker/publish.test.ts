@@ -20,7 +20,7 @@ function publisher(spec: object, name: string) {
   const syncState = createSyncState();
   return (exitCode?: number, end?: { terminal: boolean }) => {
     const state = exitCode === undefined ? "running" : "exited";
-    const container = { id: "c", sandboxId: "s", name, state, exitCode, restartCount: 0, startedAt_ms: 0, finishedAt_ms: 0 };
+    const container = { id: "c", sandboxId: "s", name, state, exitCode, restartCount: 0, startedAtMs: 0, finishedAtMs: 0 };
     const observed = { sandboxes: [{ id: "s", ready: true, ips: [] }], containers: [container] } as unknown as ObservedPod;
     if (state === "exited") syncState.messages.set("c", "");
     return publish(deps as never, pod, observed, syncState, end);

@@ -19,11 +19,11 @@ export interface PodSyncState {
   resources: PodResources;
   starts: PodStarts;
   /** When the kubelet last changed something of the pod in the runtime (monotonic). */
-  acted_ms: number;
+  actedMs: number;
   /** When the pod's status was published first (monotonic). */
-  seen_ms: number | undefined;
+  seenMs: number | undefined;
   /** When RestartAllContainers last removed all containers. Each container's backoff is counted from this time. */
-  restartedAll_ms: number | undefined;
+  restartedAllMs: number | undefined;
   /** The last status from before the kubelet began to stop the pod. */
   beforeTermination?: PodStatus;
 }
@@ -33,9 +33,9 @@ export const createSyncState = (): PodSyncState => ({
   messages: new Map(),
   resources: new PodResources(),
   starts: new PodStarts(),
-  acted_ms: Number.NEGATIVE_INFINITY,
-  seen_ms: undefined,
-  restartedAll_ms: undefined,
+  actedMs: Number.NEGATIVE_INFINITY,
+  seenMs: undefined,
+  restartedAllMs: undefined,
 });
 
 /**
@@ -58,7 +58,7 @@ export async function publish(
   termination?: { failure?: PodFailure; terminal: boolean },
 ): Promise<PodStatus> {
   const previous = deps.status.current(pod);
-  syncState.seen_ms ??= deps.clock.monotonic();
+  syncState.seenMs ??= deps.clock.monotonic();
   if (termination) syncState.beforeTermination ??= previous;
   if (!termination?.terminal) attachProbes(deps, pod, observed, previous);
   await readTerminationMessages(deps, pod, observed, syncState);
@@ -66,7 +66,7 @@ export async function publish(
     previous,
     beforeTermination: syncState.beforeTermination,
     hostIPs: deps.node.hostIPs(),
-    now_ms: deps.clock.now(),
+    nowMs: deps.clock.now(),
     runtimeName: deps.node.runtimeName(),
     failure: termination?.failure,
     terminal: termination?.terminal,
@@ -74,7 +74,7 @@ export async function publish(
     ...containerStatusInput(deps, pod, syncState),
   });
   deps.status.set(pod, status);
-  if (status.phase === "Running" && previous.phase !== "Running") deps.metrics?.podStarted(deps.clock.monotonic() - syncState.seen_ms);
+  if (status.phase === "Running" && previous.phase !== "Running") deps.metrics?.podStarted(deps.clock.monotonic() - syncState.seenMs);
   countTerminations(deps.metrics, status.initContainerStatuses, previous.initContainerStatuses, "init_container");
   countTerminations(deps.metrics, status.containerStatuses, previous.containerStatuses, "container");
   countTerminations(deps.metrics, status.ephemeralContainerStatuses, previous.ephemeralContainerStatuses, "ephemeral_container");

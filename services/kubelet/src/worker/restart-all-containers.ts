@@ -20,7 +20,7 @@ export async function restartAllContainers(
   const running = containers.filter((c) => c.state === "running");
   await Promise.all(running.map((c) => killContainer(deps, pod, c, 0, MESSAGE)));
   for (const container of containers) await removeContainer(deps, pod, container);
-  state.restartedAll_ms = deps.clock.now();
-  state.acted_ms = deps.clock.monotonic();
+  state.restartedAllMs = deps.clock.now();
+  state.actedMs = deps.clock.monotonic();
   await publish(deps, pod, await deps.podCache.observe(pod.metadata.uid), state);
 }

@@ -13,7 +13,7 @@ import { allStatuses, isCritical, type Pod, usesHostNetwork } from "../pods/pod.
 import type { PodStarts } from "../starts/pod-starts.ts";
 import { type MountedVolume, volumeGroups } from "../volumes/manager.ts";
 import { containerDevices, containerMounts, plainMount, terminationLog } from "../volumes/mounts.ts";
-import { backoffSince_ms, checkBackoff } from "./crash-loop-backoff.ts";
+import { backoffSinceMs, checkBackoff } from "./crash-loop-backoff.ts";
 import type { KillDeps, WorkerDeps } from "./deps.ts";
 import { runHook } from "./hooks.ts";
 import { withImageVolumes } from "./image-volumes.ts";
@@ -29,7 +29,7 @@ export interface StartContext {
   services: readonly Service[];
   secrets: readonly Secret[];
   /** When RestartAllContainers last removed all containers of the pod. */
-  restartedAll_ms: number | undefined;
+  restartedAllMs: number | undefined;
   /** The pod as it was before this sync stopped any of its containers. */
   beforeKills: ObservedPod;
   starts: PodStarts;
@@ -55,7 +55,7 @@ export async function startContainer(
     if (resumed.state === "running" && container.lifecycle?.postStart) await postStart(deps, pod, container, resumed.id, context, emit);
     return;
   }
-  checkBackoff(deps, pod, container, backoffSince_ms(context.beforeKills, container, context.restartedAll_ms), emit);
+  checkBackoff(deps, pod, container, backoffSinceMs(context.beforeKills, container, context.restartedAllMs), emit);
   const images = { ...context, pod, emit };
   const ensured = deps.images.ensure({ ...images, image: container.image ?? "", pullPolicy: container.imagePullPolicy });
   const image = await ensured.catch((error: unknown) => {
@@ -68,7 +68,7 @@ export async function startContainer(
     onCreated(id);
     emit("Normal", "Created", "Container created");
     try {
-      await context.starts.wait(deps.clock, deps.starts.limit_ms, deps.runtime.startContainer(id));
+      await context.starts.wait(deps.clock, deps.starts.limitMs, deps.runtime.startContainer(id));
     } catch (error) {
       const message = runtimeMessageOf(error);
       emit("Warning", "Failed", `Error: ${message}`);
@@ -101,7 +101,7 @@ async function resumeStart(
   const last = latest(observed, name);
   if (last?.state !== "created" || last.sandboxId !== context.sandboxId) return undefined;
   try {
-    await context.starts.wait(deps.clock, deps.starts.limit_ms, deps.runtime.startContainer(last.id));
+    await context.starts.wait(deps.clock, deps.starts.limitMs, deps.runtime.startContainer(last.id));
   } catch (error) {
     // The runtime also refuses if the first start has finished meanwhile, so the container's state decides.
     const isRejection = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
@@ -125,7 +125,7 @@ async function create(
   try {
     const config = await buildConfig(deps, pod, container, observed, context, image);
     const creation = deps.runtime.createContainer(context.sandboxId, config, context.sandbox);
-    const id = await context.starts.wait(deps.clock, deps.starts.limit_ms, creation);
+    const id = await context.starts.wait(deps.clock, deps.starts.limitMs, creation);
     // As upstream, the container also runs without this link.
     void deps.host.files
       .linkLog(join(context.sandbox.logDirectory, config.logPath), id)

@@ -19,7 +19,7 @@ import {
 import { isFinished } from "../status/phase.ts";
 import { volumeGroups } from "../volumes/manager.ts";
 import { garbageCollectPod } from "./container-gc.ts";
-import { backoffKey, exitedAt_ms } from "./crash-loop-backoff.ts";
+import { backoffKey, exitedAtMs } from "./crash-loop-backoff.ts";
 import type { WorkerDeps } from "./deps.ts";
 import { killContainer, killPod } from "./kill.ts";
 import { type PodSyncState, publish, recordStartFailure } from "./publish.ts";
@@ -28,7 +28,7 @@ import { type StartContext, startContainer } from "./start.ts";
 
 export type SyncResult =
   /** The next sync follows after this time, or earlier if something happens. */
-  | { kind: "wait"; delay_ms: number }
+  | { kind: "wait"; delayMs: number }
   /** The next sync follows immediately, because it depends on what was just changed. */
   | { kind: "again" }
   /** The pod has finished. Sidecars may still run. */
@@ -43,9 +43,9 @@ const BUSY_POLL_INTERVAL_MS = 1_000;
  */
 export async function syncPod(deps: WorkerDeps, pod: Pod, state: PodSyncState, signal: AbortSignal): Promise<SyncResult> {
   const { busy } = state.starts;
-  const observed = await deps.podCache.get(pod.metadata.uid, Math.max(state.acted_ms, state.starts.ended_ms));
+  const observed = await deps.podCache.get(pod.metadata.uid, Math.max(state.actedMs, state.starts.endedMs));
   const status = await publish(deps, pod, observed, state);
-  if (busy) return { kind: "wait", delay_ms: BUSY_POLL_INTERVAL_MS };
+  if (busy) return { kind: "wait", delayMs: BUSY_POLL_INTERVAL_MS };
   if (isFinished(pod, status)) return { kind: "finished" };
   const problem = usesHostNetwork(pod) ? undefined : deps.node.networkProblem();
   if (problem !== undefined && !hasRunning(observed)) throw new SyncError("NetworkNotReady", `network is not ready: ${problem}`);
@@ -62,19 +62,19 @@ export async function syncPod(deps: WorkerDeps, pod: Pod, state: PodSyncState, s
   const [volumes, services, secrets] = await (isNew ? deps.starts.run("prepare", signal, prepare) : prepare());
   warnOfMissingSecrets(deps, pod, secrets);
   if (await state.resources.apply(deps, pod, observed)) {
-    state.acted_ms = deps.clock.monotonic(); // a container may have been stopped, so that it starts with its new resources
+    state.actedMs = deps.clock.monotonic(); // a container may have been stopped, so that it starts with its new resources
     return { kind: "again" };
   }
   const actions = computePodActions(pod, observed, deps.probes);
-  if (isNoop(actions)) return { kind: "wait", delay_ms: nextDelay_ms(deps, pod, state, observed) };
+  if (isNoop(actions)) return { kind: "wait", delayMs: nextDelayMs(deps, pod, state, observed) };
   if (actions.kind === "reset") {
     await restartAllContainers(deps, pod, actions.containers, state);
     return { kind: "again" };
   }
 
-  const prepared = { volumes, services, secrets, signal, restartedAll_ms: state.restartedAll_ms };
+  const prepared = { volumes, services, secrets, signal, restartedAllMs: state.restartedAllMs };
   const { now, changed } = await executeActions(deps, pod, observed, state, actions, prepared).catch((error) => {
-    state.acted_ms = deps.clock.monotonic(); // it isn't known how much was changed before the error
+    state.actedMs = deps.clock.monotonic(); // it isn't known how much was changed before the error
     throw error;
   });
   const after = await publish(deps, pod, now, state);
@@ -82,7 +82,7 @@ export async function syncPod(deps: WorkerDeps, pod: Pod, state: PodSyncState, s
   if (isFinished(pod, after)) return { kind: "finished" };
   // A container may have exited while it was being started. No event reports this, so it is checked here.
   if (changed && !isNoop(computePodActions(pod, now, deps.probes))) return { kind: "again" };
-  return { kind: "wait", delay_ms: nextDelay_ms(deps, pod, state, now) };
+  return { kind: "wait", delayMs: nextDelayMs(deps, pod, state, now) };
 }
 
 /** Images that need no credentials can still be pulled, so this doesn't stop the pod. */
@@ -100,7 +100,7 @@ function isNoop(actions: PodActions): boolean {
   return actions.kills.length + actions.init.length + actions.containers.length === 0;
 }
 
-type Prepared = Pick<StartContext, "volumes" | "services" | "secrets" | "signal" | "restartedAll_ms">;
+type Prepared = Pick<StartContext, "volumes" | "services" | "secrets" | "signal" | "restartedAllMs">;
 
 async function executeActions(
   deps: WorkerDeps,
@@ -142,8 +142,8 @@ async function executeActions(
     await publish(deps, pod, created, state);
   } else {
     sandboxId = actions.sandboxId;
-    const grace_s = Number(pod.spec?.terminationGracePeriodSeconds ?? 30);
-    await Promise.all(actions.kills.map((k) => killContainer(deps, pod, k.container, k.grace_s ?? grace_s, k.message)));
+    const graceSeconds = Number(pod.spec?.terminationGracePeriodSeconds ?? 30);
+    await Promise.all(actions.kills.map((k) => killContainer(deps, pod, k.container, k.graceSeconds ?? graceSeconds, k.message)));
     for (const k of actions.kills) deps.probes.remove(k.container.id);
   }
   const context: StartContext = { ...prepared, beforeKills: observed, starts: state.starts, sandboxId, sandbox, runtimeHandler, podIPs };
@@ -157,7 +157,7 @@ async function executeActions(
 
 /** Reads the state of the pod after the kubelet has changed it. Earlier observations aren't used anymore. */
 function observeAfter(deps: Pick<WorkerDeps, "clock" | "podCache">, uid: string, state: PodSyncState): Promise<ObservedPod> {
-  state.acted_ms = deps.clock.monotonic() - 1e-6;
+  state.actedMs = deps.clock.monotonic() - 1e-6;
   return deps.podCache.observe(uid);
 }
 
@@ -190,7 +190,7 @@ async function createSandbox(
   handler: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const start = () => state.starts.wait(deps.clock, 2 * deps.starts.limit_ms, deps.runtime.runPodSandbox(config, handler));
+  const start = () => state.starts.wait(deps.clock, 2 * deps.starts.limitMs, deps.runtime.runPodSandbox(config, handler));
   const hasUserNamespace = pod.spec?.hostUsers === false;
   try {
     const id = await deps.starts.run(isCritical(pod) ? "critical" : "begin", signal, start);
@@ -270,22 +270,22 @@ const PULL_FAILURES: ReadonlySet<string> = new Set<PullReason>(["ErrImagePull", 
 const PULL_ERROR_REPORT_MS = 3_000;
 
 /** Returns the delay until the next sync: the earliest of a restart backoff, a pull backoff and the regular sync period. */
-function nextDelay_ms(
-  deps: Pick<WorkerDeps, "clock" | "images" | "restarts" | "syncPeriod_ms">,
+function nextDelayMs(
+  deps: Pick<WorkerDeps, "clock" | "images" | "restarts" | "syncPeriodMs">,
   pod: Pod,
   state: PodSyncState,
   observed: ObservedPod,
 ): number {
-  let delay_ms = Math.min(deps.syncPeriod_ms, deps.images.remaining_ms(pod.metadata.uid));
+  let delayMs = Math.min(deps.syncPeriodMs, deps.images.remainingMs(pod.metadata.uid));
   for (const { reason } of state.failures.values()) {
-    if (PULL_FAILURES.has(reason)) delay_ms = Math.min(delay_ms, PULL_ERROR_REPORT_MS);
-    else if (reason !== "CrashLoopBackOff" && reason !== "ImagePullBackOff") delay_ms = Math.min(delay_ms, START_RETRY_MS);
+    if (PULL_FAILURES.has(reason)) delayMs = Math.min(delayMs, PULL_ERROR_REPORT_MS);
+    else if (reason !== "CrashLoopBackOff" && reason !== "ImagePullBackOff") delayMs = Math.min(delayMs, START_RETRY_MS);
   }
   for (const container of [...initContainers(pod), ...mainContainers(pod)]) {
-    const exited_ms = exitedAt_ms(observed, container, state.restartedAll_ms);
-    if (exited_ms === undefined) continue;
-    const left_ms = deps.restarts.remaining_ms(backoffKey(pod, container), exited_ms, deps.clock.now());
-    if (left_ms > 0) delay_ms = Math.min(delay_ms, left_ms);
+    const exitedMs = exitedAtMs(observed, container, state.restartedAllMs);
+    if (exitedMs === undefined) continue;
+    const leftMs = deps.restarts.remainingMs(backoffKey(pod, container), exitedMs, deps.clock.now());
+    if (leftMs > 0) delayMs = Math.min(delayMs, leftMs);
   }
-  return Math.max(delay_ms, 10);
+  return Math.max(delayMs, 10);
 }

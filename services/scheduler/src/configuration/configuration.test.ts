@@ -12,7 +12,7 @@ const weights = (text: string) =>
 
 test("an empty configuration file yields the defaults", () => {
   const { profiles, document } = read("");
-  assert.deepEqual(profiles, [{ schedulerName: "default-scheduler", plugins: DEFAULT_PLUGINS, preempts: true, nodesToScore_percent: 0 }]);
+  assert.deepEqual(profiles, [{ schedulerName: "default-scheduler", plugins: DEFAULT_PLUGINS, preempts: true, nodesToScorePercent: 0 }]);
   assert.deepEqual([document.podInitialBackoffSeconds, document.podMaxBackoffSeconds], [1, 10]);
 });
 

@@ -30,6 +30,6 @@ export function withElection(
 const milliseconds = (text: string | undefined) => (text === undefined ? undefined : parseDuration(text));
 
 export const backoffOf = ({ podInitialBackoffSeconds, podMaxBackoffSeconds }: ConfigurationDocument): QueueBackoff => ({
-  initial_ms: podInitialBackoffSeconds * 1000,
-  max_ms: podMaxBackoffSeconds * 1000,
+  initialMs: podInitialBackoffSeconds * 1000,
+  maxMs: podMaxBackoffSeconds * 1000,
 });

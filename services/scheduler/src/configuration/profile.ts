@@ -14,7 +14,7 @@ export interface Profile {
   /** Whether pods of lower priority may be preempted. */
   preempts: boolean;
   /** Filtering stops once this percentage of all nodes has proved feasible. 0 means that it depends on the cluster's size. */
-  nodesToScore_percent: number;
+  nodesToScorePercent: number;
 }
 
 const PREEMPTION = "DefaultPreemption";
@@ -27,7 +27,7 @@ const has = (set: PluginSet["disabled"], name: string) => (set ?? []).some((each
  * Applies a profile of the configuration file to the default plugins.
  * @throws ConfigFileError that names the field
  */
-export function profileOf(document: ProfileDocument, path: string, defaults: WeightedPlugins, nodesToScore_percent: number): Profile {
+export function profileOf(document: ProfileDocument, path: string, defaults: WeightedPlugins, nodesToScorePercent: number): Profile {
   const errors = new FieldErrors();
   const { plugins = {}, pluginConfig = [], schedulerName } = document;
   const known = [...defaults.map(({ plugin }) => plugin.name), PREEMPTION, ...FIXED_PLUGINS];
@@ -58,7 +58,7 @@ export function profileOf(document: ProfileDocument, path: string, defaults: Wei
     schedulerName,
     plugins: configured,
     preempts: isOn(postFilterSet, PREEMPTION, isOn(multiPoint, PREEMPTION, true)),
-    nodesToScore_percent: document.percentageOfNodesToScore ?? nodesToScore_percent,
+    nodesToScorePercent: document.percentageOfNodesToScore ?? nodesToScorePercent,
   };
 }
 

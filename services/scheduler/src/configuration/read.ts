@@ -14,7 +14,7 @@ export const plainProfile = (schedulerName: string, plugins: WeightedPlugins): P
   schedulerName,
   plugins,
   preempts: true,
-  nodesToScore_percent: 0,
+  nodesToScorePercent: 0,
 });
 
 /**

@@ -6,9 +6,9 @@ import { type Option, optionsOf, ownerName, requestError, toleratesDevice, wants
 import { type AllocatedDevice, type Allocation, consumptionOf, type DeviceUsage } from "./usage.ts";
 
 /** The most devices that one claim can have (AllocationResultsMaxSize). */
-const RESULTS_MAX = 32;
+const MAX_RESULTS = 32;
 /** The search gives up after this many attempts. A few hundred equal devices and contradictory constraints would otherwise take hours. */
-const TRIES_MAX = 20_000;
+const MAX_TRIES = 20_000;
 
 export interface DeviceSnapshot {
   pools: readonly Pool[];
@@ -75,8 +75,8 @@ class Search {
   private requestsOf(claim: ResourceClaim): Option[][] {
     const requests = (claim.spec.devices?.requests ?? []).map((request) => optionsOf(claim, request, this.snapshot.deviceClass));
     const least = requests.reduce((sum, options) => sum + Math.min(...options.map((option) => this.countOf(option))), 0);
-    if (least > RESULTS_MAX)
-      throw new Error(`${ownerName(claim)}: number of requested devices ${least} exceeds the claim limit of ${RESULTS_MAX}`);
+    if (least > MAX_RESULTS)
+      throw new Error(`${ownerName(claim)}: number of requested devices ${least} exceeds the claim limit of ${MAX_RESULTS}`);
     return requests;
   }
 
@@ -88,12 +88,12 @@ class Search {
   private take(state: ClaimState, option: Option, rest: () => boolean): boolean {
     const candidates = this.candidates(option);
     const count = this.countOf(option);
-    if (count === 0 || state.taken.length + count > RESULTS_MAX) return false;
+    if (count === 0 || state.taken.length + count > MAX_RESULTS) return false;
     // Candidates are tried in order, and each only after the one before it. So no set of devices is tried twice.
     const choose = (left: number, from: number): boolean => {
       if (left === 0) return rest();
       for (let i = from; i <= candidates.length - left; i++) {
-        if (++this.tries > TRIES_MAX) return false;
+        if (++this.tries > MAX_TRIES) return false;
         const undo = this.add(state, option, candidates[i]!);
         if (undo && choose(left - 1, i + 1)) return true;
         undo?.();

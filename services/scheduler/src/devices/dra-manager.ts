@@ -21,10 +21,10 @@ import { isUsedBy, type PreparationDeps, prepareDevices } from "./preparation.ts
 import { type Allocation, DeviceUsage } from "./usage.ts";
 
 /** The most pods that can share a claim (ResourceClaimReservedForMaxSize). */
-const RESERVED_FOR_MAX = 256;
-const CONFLICTS_MAX = 5;
+const MAX_RESERVED_FOR = 256;
+const MAX_CONFLICTS = 5;
 /** How long after its creation a claim may be missing in the cache. */
-const UNSEEN_MAX_MS = 60_000;
+const MAX_UNSEEN_MS = 60_000;
 
 interface DeviceListers {
   claims: Lister<ResourceClaim>;
@@ -37,7 +37,7 @@ interface AssumedAllocation {
   /** The version of the written claim. */
   version: number;
   /** For a claim that is just being created: until when (monotonic) the cache may not have it. */
-  unseenUntil_ms?: number | undefined;
+  unseenUntilMs?: number | undefined;
 }
 
 function hasLostDevices(earlier: Stored<ResourceClaim>, later: Stored<ResourceClaim>): boolean {
@@ -86,7 +86,7 @@ export class DraManager {
   /** Whether a pod can use the claim, alone or together with others. */
   canReserve({ status }: Stored<ResourceClaim>, pod: Pod): boolean {
     const users = status?.reservedFor ?? [];
-    return users.length < RESERVED_FOR_MAX || users.some(({ uid }) => uid === pod.metadata.uid);
+    return users.length < MAX_RESERVED_FOR || users.some(({ uid }) => uid === pod.metadata.uid);
   }
 
   /** Whether the claim has devices that no other pod uses. An allocation that is only assumed is about to be reserved for a pod. */
@@ -120,12 +120,12 @@ export class DraManager {
 
   /** Returns the allocations of claims that are being created, and forgets those of deleted claims. */
   private unobserved(known: ReadonlySet<string>): Allocation[] {
-    const now_ms = this.deps.clock.monotonic();
+    const nowMs = this.deps.clock.monotonic();
     for (const [uid, entry] of this.assumed) {
-      if (known.has(uid)) entry.unseenUntil_ms = undefined;
-      else if ((entry.unseenUntil_ms ?? 0) < now_ms) this.assumed.delete(uid);
+      if (known.has(uid)) entry.unseenUntilMs = undefined;
+      else if ((entry.unseenUntilMs ?? 0) < nowMs) this.assumed.delete(uid);
     }
-    return [...this.assumed.values()].filter((entry) => entry.unseenUntil_ms !== undefined).map(({ allocation }) => allocation);
+    return [...this.assumed.values()].filter((entry) => entry.unseenUntilMs !== undefined).map(({ allocation }) => allocation);
   }
 
   allocate(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot): Allocation[] | undefined {
@@ -169,7 +169,7 @@ export class DraManager {
    */
   reserveExtended(pod: Pod, nodeName: string, { requests, mappings: requestMappings }: DeviceNeeds, allocation: Allocation): Reservation {
     const { client, clock } = this.deps;
-    const entry: AssumedAllocation = { allocation, version: Number.POSITIVE_INFINITY, unseenUntil_ms: Number.POSITIVE_INFINITY };
+    const entry: AssumedAllocation = { allocation, version: Number.POSITIVE_INFINITY, unseenUntilMs: Number.POSITIVE_INFINITY };
     let key = `new ${pod.metadata.uid}`;
     this.assumed.set(key, entry);
     const release = () => void this.assumed.delete(key);
@@ -185,7 +185,7 @@ export class DraManager {
           const written = await this.write(pod, claim, allocation);
           await this.patchExtendedClaimStatus(pod, { requestMappings, resourceClaimName: claim.metadata.name });
           await prepareDevices(this.deps, pod, nodeName, [written], signal);
-          if (entry.unseenUntil_ms !== undefined) entry.unseenUntil_ms = clock.monotonic() + UNSEEN_MAX_MS;
+          if (entry.unseenUntilMs !== undefined) entry.unseenUntilMs = clock.monotonic() + MAX_UNSEEN_MS;
         } catch (error) {
           release();
           throw error;
@@ -259,7 +259,7 @@ export class DraManager {
         if (entry) entry.version = Math.min(entry.version, Number(written.metadata.resourceVersion));
         return written;
       } catch (error) {
-        if (!isConflict(error) || attempt === CONFLICTS_MAX) throw error;
+        if (!isConflict(error) || attempt === MAX_CONFLICTS) throw error;
       }
     }
   }

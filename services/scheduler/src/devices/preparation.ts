@@ -51,12 +51,12 @@ async function waitForBindingConditions(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace, uid } = metadata;
-  const end_ms = (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
+  const endMs = (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
   for (;;) {
     const claim = await client.get(ResourceClaims, name, { namespace });
     if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) throw new Error(`claim ${name} is no longer reserved for the pod`);
     if (isPrepared(claim)) return;
-    if (clock.now() >= end_ms) throw new Error(`device binding timeout: claim=${name}`);
+    if (clock.now() >= endMs) throw new Error(`device binding timeout: claim=${name}`);
     await sleep(clock, POLL_INTERVAL_MS, signal);
     signal.throwIfAborted();
   }

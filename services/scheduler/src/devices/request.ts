@@ -54,12 +54,12 @@ const matches = (selectors: Option["selectors"], { driver, device }: PooledDevic
 
 /** Compiled selectors. There are usually few different ones, and each is used for every device at every attempt. */
 const programs = new Map<string, Compiled>();
-const PROGRAMS_MAX = 500;
+const MAX_PROGRAMS = 500;
 
 function evaluate(expression: string, driver: string, device: PooledDevice["device"], where: string): boolean {
   let compiled = programs.get(expression);
   if (!compiled) {
-    if (programs.size >= PROGRAMS_MAX) programs.clear();
+    if (programs.size >= MAX_PROGRAMS) programs.clear();
     compiled = compileDeviceSelector(expression);
     programs.set(expression, compiled);
   }

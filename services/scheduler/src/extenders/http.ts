@@ -8,22 +8,22 @@ import { createExtender, type Extender } from "./extender.ts";
 type Tls = SecureContextOptions & { rejectUnauthorized?: boolean; servername?: string };
 
 /** Longer responses are rejected. The list of all nodes of a large cluster has about ten megabytes. */
-const RESPONSE_BYTES_MAX = 64 << 20;
+const MAX_RESPONSE_BYTES = 64 << 20;
 
 /** Posts JSON and resolves to the JSON of the response. Rejects if the status is not 200 or the request times out. */
-function postJson(url: string, body: unknown, timeout_ms: number, tls: Tls): Promise<unknown> {
+function postJson(url: string, body: unknown, timeoutMs: number, tls: Tls): Promise<unknown> {
   const text = JSON.stringify(body);
   const request = url.startsWith("https:") ? secureRequest : plainRequest;
   const headers = { "content-type": "application/json", "content-length": Buffer.byteLength(text) };
   return new Promise((resolve, reject) => {
-    const call = request(url, { method: "POST", headers, signal: AbortSignal.timeout(timeout_ms), ...tls }, (response) => {
+    const call = request(url, { method: "POST", headers, signal: AbortSignal.timeout(timeoutMs), ...tls }, (response) => {
       const chunks: Buffer[] = [];
       let length = 0;
       response.on("error", reject);
       response.on("data", (chunk: Buffer) => {
         chunks.push(chunk);
         length += chunk.length;
-        if (length > RESPONSE_BYTES_MAX) call.destroy(new Error(`the response is longer than ${RESPONSE_BYTES_MAX} bytes`));
+        if (length > MAX_RESPONSE_BYTES) call.destroy(new Error(`the response is longer than ${MAX_RESPONSE_BYTES} bytes`));
       });
       response.on("end", () => {
         if (response.statusCode !== 200) return reject(new Error(`failed ${url} with extender, code ${response.statusCode}`));
@@ -49,8 +49,8 @@ export function connectExtender(config: ExtenderDocument, readFile: (path: strin
     ...(caFile ? { ca: readFile(caFile) } : {}),
     ...(certFile && keyFile ? { cert: readFile(certFile), key: readFile(keyFile) } : {}),
   };
-  const timeout_ms = parseDuration(config.httpTimeout);
-  assert(timeout_ms !== undefined, "the schema only accepts valid durations");
+  const timeoutMs = parseDuration(config.httpTimeout);
+  assert(timeoutMs !== undefined, "the schema only accepts valid durations");
   const prefix = config.urlPrefix.replace(/\/+$/, "");
-  return createExtender(config, (verb, body) => postJson(`${prefix}/${verb}`, body, timeout_ms, tls));
+  return createExtender(config, (verb, body) => postJson(`${prefix}/${verb}`, body, timeoutMs, tls));
 }

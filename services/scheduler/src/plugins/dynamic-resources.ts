@@ -62,7 +62,7 @@ function deallocateOneClaim(pod: Pod, unavailableClaims: readonly Stored<Resourc
 }
 
 /** The most alternatives that a request can list (FirstAvailableDeviceRequestMaxSize). */
-const ALTERNATIVES_MAX = 8;
+const MAX_ALTERNATIVES = 8;
 
 /** Scores each request with alternatives: the earlier the allocated one is in its list, the higher (KEP-4816). */
 function preference({ spec }: ResourceClaim, { devices }: Allocation): number {
@@ -70,7 +70,7 @@ function preference({ spec }: ResourceClaim, { devices }: Allocation): number {
   let score = 0;
   for (const { name, firstAvailable = [] } of spec.devices?.requests ?? []) {
     const rank = firstAvailable.findIndex((alternative) => granted.has(`${name}/${alternative.name}`));
-    if (rank >= 0) score += ALTERNATIVES_MAX - rank;
+    if (rank >= 0) score += MAX_ALTERNATIVES - rank;
   }
   return score;
 }

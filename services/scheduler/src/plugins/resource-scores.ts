@@ -66,7 +66,7 @@ export const FIT_SCHEMA: JsonSchema = {
 };
 
 /** Maps the percentage of a resource that would be in use to a score from 0 to 100. */
-type Curve = (used_percent: number) => number;
+type Curve = (usedPercent: number) => number;
 
 /** Returns a function that scores a node with the pod on it from 0 to 100, as the weighted mean over the strategy's resources. */
 export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInfo) => number {

@@ -86,9 +86,9 @@ export class VolumeBinder extends VolumeCatalog {
       const annotations = { ...claim.metadata.annotations, [SELECTED_NODE]: node.name };
       await client.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, annotations } });
     }
-    const end_ms = clock.monotonic() + BIND_TIMEOUT_MS;
+    const endMs = clock.monotonic() + BIND_TIMEOUT_MS;
     while (!this.isDone(choice, pod, node)) {
-      if (clock.monotonic() >= end_ms) throw bindingError("context deadline exceeded");
+      if (clock.monotonic() >= endMs) throw bindingError("context deadline exceeded");
       const wake = new AbortController();
       this.waiting.push(wake);
       await sleep(clock, POLL_INTERVAL_MS, wake.signal, signal);

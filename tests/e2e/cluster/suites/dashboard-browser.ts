@@ -31,8 +31,8 @@ async function visit(cluster: DashboardCluster, run: (page: Page) => Promise<voi
   }
 }
 const textOf = async (page: Page, what: string) => (await page.locator(what).first().textContent()) ?? "";
-const shows = (page: Page, what: string, text: RegExp, limit_ms?: number) =>
-  eventually(`${what} shows ${text}`, async () => assert.match(await textOf(page, what), text) ?? true, limit_ms);
+const shows = (page: Page, what: string, text: RegExp, limitMs?: number) =>
+  eventually(`${what} shows ${text}`, async () => assert.match(await textOf(page, what), text) ?? true, limitMs);
 const LEADS = /^etcd leader: (cp\d)/;
 
 export function dashboardBrowserSuite(cluster: DashboardCluster): void {

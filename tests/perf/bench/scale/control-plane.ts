@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Controllers, type Implementation } from "../../../support/controllers.ts";
-import { cpu_ms } from "../api-load.ts";
+import { cpuMs } from "../api-load.ts";
 import { BenchApiServer } from "../api-server.ts";
 import { round } from "../measure.ts";
 
@@ -48,23 +48,23 @@ export class ControlPlane {
 
   /** Returns a function that reports the CPU seconds that each component, and this process as the load generator, has used since. */
   countCpu(): () => PerComponent {
-    const read = () => this.perComponent((pid) => cpu_ms([pid]) / 1000, { generator: process.pid });
+    const read = () => this.perComponent((pid) => cpuMs([pid]) / 1000, { generator: process.pid });
     const before = read();
     return () => Object.fromEntries(Object.entries(read()).map(([name, used]) => [name, round(used - (before[name] ?? 0), 1)]));
   }
 
   /**
-   * Returns the memory of each component as its current proportional set size, and their sum. `peak_rss` is the sum of their peak resident
+   * Returns the memory of each component as its current proportional set size, and their sum. `peakRss` is the sum of their peak resident
    * sets, which counts the Node.js binary once for each of our components.
    */
-  memory_mb(): PerComponent {
+  memoryMb(): PerComponent {
     const read = (file: string, field: string) =>
       this.perComponent((pid) =>
         Math.round(Number(new RegExp(`^${field}:\\s+(\\d+)`, "m").exec(readFileSync(`/proc/${pid}/${file}`, "utf8"))![1]) / 1024),
       );
     const sum = (sizes: PerComponent) => Object.values(sizes).reduce((total, size) => total + size);
     const current = read("smaps_rollup", "Pss");
-    return { ...current, total: sum(current), peak_rss: sum(read("status", "VmHWM")) };
+    return { ...current, total: sum(current), peakRss: sum(read("status", "VmHWM")) };
   }
 
   async stop(): Promise<void> {

@@ -1,7 +1,7 @@
 // Creates Deployments with a Service each on a thousand nodes, and measures how soon all their pods are running.
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "@flotilla/testing";
-import { percentile, round, timed_s } from "../measure.ts";
+import { percentile, round, timedSeconds } from "../measure.ts";
 import { Client, firstString, watchUntil } from "./client.ts";
 import type { ControlPlane } from "./control-plane.ts";
 import { createLeases, createNodes, nodeName, renewLeases, startPod } from "./fake-kubelets.ts";
@@ -29,21 +29,21 @@ export async function runDeployments(plane: ControlPlane, spread: boolean) {
     await Promise.race([untilSchedulable(user), renewals]);
 
     const usedCpu = plane.countCpu();
-    const started_ms = performance.now();
-    const elapsed_s = () => round((performance.now() - started_ms) / 1000, 1);
+    const startedMs = performance.now();
+    const elapsedSeconds = () => round((performance.now() - startedMs) / 1000, 1);
     const probes = probe(prober, done.signal);
-    const running = runPods(plane, kubelets).then((watchesClosed) => ({ running_s: elapsed_s(), watchesClosed }));
-    const available = untilAvailable(plane).then(elapsed_s);
+    const running = runPods(plane, kubelets).then((watchesClosed) => ({ runningSeconds: elapsedSeconds(), watchesClosed }));
+    const available = untilAvailable(plane).then(elapsedSeconds);
     const finished = Promise.all([running, available, createApps(user, spread)]).finally(() => done.abort());
-    const [[{ running_s, watchesClosed }, available_s], get_ms] = await Promise.all([finished, probes, renewals]);
+    const [[{ runningSeconds, watchesClosed }, availableSeconds], getMs] = await Promise.all([finished, probes, renewals]);
     return {
-      pods_per_s: round(PODS / running_s, 0),
-      running_s,
-      available_s,
-      get_p99_ms: round(percentile(get_ms, 0.99), 0),
+      podsPerSecond: round(PODS / runningSeconds, 0),
+      runningSeconds,
+      availableSeconds,
+      getP99Ms: round(percentile(getMs, 0.99), 0),
       watchesClosed,
-      cpu_s: usedCpu(),
-      memory_mb: plane.memory_mb(),
+      cpuSeconds: usedCpu(),
+      memoryMb: plane.memoryMb(),
     };
   } finally {
     done.abort();
@@ -110,9 +110,9 @@ async function untilAvailable({ server }: ControlPlane): Promise<void> {
 
 /** Reads a node ten times a second until the signal aborts, and resolves to the latencies in milliseconds. */
 async function probe(client: Client, signal: AbortSignal): Promise<number[]> {
-  const took_ms: number[] = [];
+  const tookMs: number[] = [];
   for (; !signal.aborted; await sleep(PROBE_INTERVAL_MS)) {
-    took_ms.push(1000 * (await timed_s(() => client.send("GET", `/api/v1/nodes/${nodeName(0)}`))));
+    tookMs.push(1000 * (await timedSeconds(() => client.send("GET", `/api/v1/nodes/${nodeName(0)}`))));
   }
-  return took_ms;
+  return tookMs;
 }

@@ -36,10 +36,10 @@ export function createLeases(client: Client, count: number): Promise<void> {
 
 /** Renews the leases of the nodes, evenly spread over time, until the signal aborts. */
 export async function renewLeases(client: Client, count: number, signal: AbortSignal): Promise<void> {
-  const started_ms = performance.now();
+  const startedMs = performance.now();
   for (let renewed = 0; !signal.aborted; await sleep(RENEW_TICK_MS)) {
     const first = renewed;
-    renewed = Math.floor(((performance.now() - started_ms) / RENEW_MS) * count);
+    renewed = Math.floor(((performance.now() - startedMs) / RENEW_MS) * count);
     await client.repeat(renewed - first, (i) =>
       client.send("PATCH", `${LEASES}/${nodeName((first + i) % count)}`, { spec: { renewTime: microTime() } }, MERGE_PATCH),
     );

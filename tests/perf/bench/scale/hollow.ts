@@ -8,7 +8,7 @@ import { TestCluster } from "../../../support/cluster.ts";
 import { isAlive } from "../../../support/run.ts";
 import { ApiAccess } from "../api-access.ts";
 import { leaders } from "../herd-watch.ts";
-import { percentile, round, timed_s } from "../measure.ts";
+import { percentile, round, timedSeconds } from "../measure.ts";
 import { clusterUsage, total, type Usage } from "../usage.ts";
 
 const PODS_PER_NODE = 10;
@@ -23,11 +23,15 @@ export async function runHollow(nodes: number, controlPlanes: number) {
   const cluster = new TestCluster("bench-scale");
   try {
     const size = ["--control-planes", String(controlPlanes), "--workers", "0", "--hollow-nodes", String(nodes)];
-    const ready_s = await timed_s(() => cluster.flotilla(["up", ...size], { timeout_ms: PODS_TIMEOUT_MS }));
+    const readySeconds = await timedSeconds(() => cluster.flotilla(["up", ...size], { timeoutMs: PODS_TIMEOUT_MS }));
     const usage = used([], clusterUsage(cluster));
-    const start = { ready_s: round(ready_s, 1), settled_s: round(ready_s + (await timed_s(() => untilSettled(cluster))), 0), ...usage };
-    const { cpu_s, memory_mb } = await usedDuring(cluster, () => sleep(IDLE_MS));
-    const idle = { cores: round((cpu_s["total"]! * 1000) / IDLE_MS), cpu_s, memory_mb };
+    const start = {
+      readySeconds: round(readySeconds, 1),
+      settledSeconds: round(readySeconds + (await timedSeconds(() => untilSettled(cluster))), 0),
+      ...usage,
+    };
+    const { cpuSeconds, memoryMb } = await usedDuring(cluster, () => sleep(IDLE_MS));
+    const idle = { cores: round((cpuSeconds["total"]! * 1000) / IDLE_MS), cpuSeconds, memoryMb };
     console.error(`hollow: ${JSON.stringify({ start, idle })}`);
     return { nodes, controlPlanes, start, idle, pods: await startPods(cluster, nodes * PODS_PER_NODE) };
   } finally {
@@ -37,7 +41,7 @@ export async function runHollow(nodes: number, controlPlanes: number) {
 
 /** Waits until the controllers have written each new node twice: to remove its taint, and to annotate it with a TTL. */
 async function untilSettled({ kubeconfig }: TestCluster): Promise<void> {
-  const api = new ApiAccess(kubeconfig, { timeout_ms: 60_000 });
+  const api = new ApiAccess(kubeconfig, { timeoutMs: 60_000 });
   const isSettled = ({ metadata, spec }: Node) =>
     metadata.annotations?.["node.alpha.kubernetes.io/ttl"] !== undefined && !spec?.taints?.some(({ key }) => key.endsWith("/not-ready"));
   const areSettled = async () => (await call(api, "GET", "/api/v1/nodes")).items.every(isSettled);
@@ -45,7 +49,7 @@ async function untilSettled({ kubeconfig }: TestCluster): Promise<void> {
 }
 
 async function startPods(cluster: TestCluster, pods: number) {
-  const api = new ApiAccess(cluster.kubeconfig, { connections: 3, timeout_ms: 60_000 });
+  const api = new ApiAccess(cluster.kubeconfig, { connections: 3, timeoutMs: 60_000 });
   const done = new AbortController();
   const before = { leaders: await leaders(cluster), pids: componentPids(cluster) };
   try {
@@ -54,24 +58,24 @@ async function startPods(cluster: TestCluster, pods: number) {
       probe(() => call(api, "GET", "/api/v1/nodes/hollow-1"), done.signal),
       probe((n) => call(api, "PATCH", "/api/v1/namespaces/default/configmaps/probe", { data: { n: String(n) } }), done.signal),
     ]);
-    let available_s = 0;
+    let availableSeconds = 0;
     const usage = await usedDuring(cluster, async () => {
-      available_s = await timed_s(() => deploy(api, pods));
+      availableSeconds = await timedSeconds(() => deploy(api, pods));
     });
     done.abort();
     const [get, patch] = await probes;
     const after = await leaders(cluster);
     return {
       pods,
-      available_s: round(available_s, 1),
-      pods_per_s: round(pods / available_s, 0),
+      availableSeconds: round(availableSeconds, 1),
+      podsPerSecond: round(pods / availableSeconds, 0),
       get,
       patch,
       restarts: before.pids.filter((pid) => !isAlive(Number(pid))).length,
-      leader_changes: after.transitions - before.leaders.transitions + Number(after.store !== before.leaders.store),
+      leaderChanges: after.transitions - before.leaders.transitions + Number(after.store !== before.leaders.store),
       not_ready: after.notReady - before.leaders.notReady,
-      status_s: round(await timed_s(() => cluster.flotilla(["status"]))),
-      why_s: round(await timed_s(() => cluster.flotilla(["why", "deployment/app-0"]))),
+      statusSeconds: round(await timedSeconds(() => cluster.flotilla(["status"]))),
+      whySeconds: round(await timedSeconds(() => cluster.flotilla(["why", "deployment/app-0"]))),
       ...usage,
     };
   } finally {
@@ -111,11 +115,11 @@ async function call(api: ApiAccess, method: string, path: string, body?: object)
 
 /** Repeats a call until the signal aborts. A failed call counts with the time that it took. */
 async function probe(send: (n: number) => Promise<unknown>, signal: AbortSignal) {
-  const took_ms: number[] = [];
+  const tookMs: number[] = [];
   let failed = 0;
   for (; !signal.aborted; await sleep(PROBE_INTERVAL_MS))
-    took_ms.push(1000 * (await timed_s(() => send(took_ms.length).catch(() => failed++))));
-  return { calls: took_ms.length, failed, p50_ms: round(percentile(took_ms, 0.5), 0), p99_ms: round(percentile(took_ms, 0.99), 0) };
+    tookMs.push(1000 * (await timedSeconds(() => send(tookMs.length).catch(() => failed++))));
+  return { calls: tookMs.length, failed, p50Ms: round(percentile(tookMs, 0.5), 0), p99Ms: round(percentile(tookMs, 0.99), 0) };
 }
 
 const componentPids = (cluster: TestCluster): string[] =>
@@ -129,9 +133,12 @@ async function usedDuring(cluster: TestCluster, action: () => Promise<void>) {
 
 /** Returns the CPU time that each component has used in between, and its memory at the end. */
 function used(before: readonly Usage[], after: readonly Usage[]) {
-  const usages = after.map((usage) => ({ ...usage, cpu_s: usage.cpu_s - (before.find(({ pid }) => pid === usage.pid)?.cpu_s ?? 0) }));
+  const usages = after.map((usage) => ({
+    ...usage,
+    cpuSeconds: usage.cpuSeconds - (before.find(({ pid }) => pid === usage.pid)?.cpuSeconds ?? 0),
+  }));
   const groups = [...Map.groupBy(usages, ({ component }) => component), ["total", usages] as const];
-  const totals = (of: "cpu_s" | "memory_mb", digits: number) =>
+  const totals = (of: "cpuSeconds" | "memoryMb", digits: number) =>
     Object.fromEntries(groups.map(([name, group]) => [name, round(total(group, of), digits)]));
-  return { cpu_s: totals("cpu_s", 1), memory_mb: totals("memory_mb", 0) };
+  return { cpuSeconds: totals("cpuSeconds", 1), memoryMb: totals("memoryMb", 0) };
 }

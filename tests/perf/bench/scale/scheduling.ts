@@ -39,15 +39,15 @@ export async function runScheduling(plane: ControlPlane) {
   }
   plane.startControllers(["kube-scheduler"]);
   let bound = 0;
-  let started_ms = 0;
+  let startedMs = 0;
   let usedCpu = plane.countCpu();
   await watchUntil(plane.server, `${PODS}?watch=true&fieldSelector=${encodeURIComponent("spec.nodeName!=")}`, (line) => {
     if (line.startsWith('{"type":"ADDED"') && ++bound === INITIAL_PODS) {
-      started_ms = performance.now();
+      startedMs = performance.now();
       usedCpu = plane.countCpu();
     }
     return bound === INITIAL_PODS + MEASURED_PODS;
   });
-  const pods_per_s = round(MEASURED_PODS / ((performance.now() - started_ms) / 1000), 0);
-  return { pods_per_s, cpu_s: usedCpu(), memory_mb: plane.memory_mb() };
+  const podsPerSecond = round(MEASURED_PODS / ((performance.now() - startedMs) / 1000), 0);
+  return { podsPerSecond, cpuSeconds: usedCpu(), memoryMb: plane.memoryMb() };
 }

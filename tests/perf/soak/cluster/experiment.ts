@@ -1,8 +1,8 @@
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { type FaultStep, type NodeNames, randomFaults } from "./faults.ts";
 
-const FAULTS_MAX = 3;
-const DELAYS_S_MAX = 8;
+const MAX_FAULTS = 3;
+const MAX_DELAYS_SECONDS = 8;
 
 /** What must be healthy before and after the faults: all nodes, DockerCoins, and the Redis whose data is checked. */
 const STEADY_STATE = [
@@ -15,7 +15,7 @@ const STEADY_STATE = [
 /** Composes an experiment of one to three faults, which begin within a few seconds. The same seed leads to the same faults. */
 export function randomExperiment(seed: number, nodes: NodeNames): object {
   const random = seededRandom(seed);
-  const count = 1 + randomInt(random, FAULTS_MAX);
+  const count = 1 + randomInt(random, MAX_FAULTS);
   const chosen = Array.from({ length: count }, () => {
     const faults = randomFaults(random, nodes);
     return faults[randomInt(random, faults.length)]!;
@@ -44,7 +44,7 @@ export function randomExperiment(seed: number, nodes: NodeNames): object {
 function later(name: string, fault: FaultStep, random: Random): object[] {
   return [
     { name: `${name}-later`, templateType: "Serial", children: [`${name}-pause`, name] },
-    { name: `${name}-pause`, templateType: "Suspend", deadline: `${1 + randomInt(random, DELAYS_S_MAX)}s` },
+    { name: `${name}-pause`, templateType: "Suspend", deadline: `${1 + randomInt(random, MAX_DELAYS_SECONDS)}s` },
     { name, ...fault },
   ];
 }

@@ -17,7 +17,7 @@ export interface FaultStep {
 const COMPONENTS = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"];
 const APPLICATION = ["redis", "rng", "hasher", "worker", "webui", "ledger"];
 /** Long enough for Kubernetes to mark a node as lost, and short enough for many faults per hour. */
-const DURATION_S = [5, 10, 20, 40];
+const DURATION_SECONDS = [5, 10, 20, 40];
 
 /** Returns all kinds of faults that can hit the cluster, each with its details chosen at random. */
 export function randomFaults(random: Random, { controlPlanes, workers }: NodeNames): FaultStep[] {
@@ -32,7 +32,7 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
   });
   const lasting = (templateType: string, field: string, spec: object): FaultStep => ({
     templateType,
-    deadline: `${pick(DURATION_S)}s`,
+    deadline: `${pick(DURATION_SECONDS)}s`,
     [field]: spec,
   });
   const once = (templateType: string, field: string, spec: object): FaultStep => ({ templateType, [field]: spec });

@@ -8,7 +8,7 @@ import { type ClusterProcess, processesOf } from "./processes.ts";
 
 const HEAP_CHILD = fileURLToPath(new URL("heap-child.ts", import.meta.url));
 /** Directories up to this depth are counted separately, such as `nodes/worker1/var/lib/kubelet/pods`. */
-const DEPTH_MAX = 6;
+const MAX_DEPTH = 6;
 const BLOCK_BYTES = 512;
 
 export interface Census {
@@ -33,9 +33,9 @@ export async function sampleResources(home: string, dirs: Set<string>, withColle
   for (const one of all) {
     const heap = heaps.get(one.pid);
     if (!heap) continue;
-    record(nameOf(one), "heap", heap.heap_bytes);
-    record(nameOf(one), "buffers", heap.buffer_bytes);
-    record(nameOf(one), "resident memory", one.resident_bytes);
+    record(nameOf(one), "heap", heap.heapBytes);
+    record(nameOf(one), "buffers", heap.bufferBytes);
+    record(nameOf(one), "resident memory", one.residentBytes);
     if (!isApiServer(one)) record(nameOf(one), "descriptors", one.descriptors);
     record(nameOf(one), "threads", one.threads);
   }
@@ -72,7 +72,7 @@ async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean)
     groups.map(async (group) => {
       const pids = group.map(({ pid }) => String(pid));
       const child = ["-t", pids[0]!, "-n", process.execPath, HEAP_CHILD, ...options, ...pids];
-      return (await run("nsenter", child, { timeout_ms: 300_000 })).stdout;
+      return (await run("nsenter", child, { timeoutMs: 300_000 })).stdout;
     }),
   );
   const lines = responses.join("").split("\n").filter(Boolean);
@@ -119,7 +119,7 @@ function filesOf(home: string, dirs: Set<string>): Map<string, { files: number; 
   const isFirst = dirs.size === 0;
   const walk = (dir: string, depth: number, above: string) => {
     const path = relative(home, dir) || ".";
-    if (isFirst && depth <= DEPTH_MAX) dirs.add(path);
+    if (isFirst && depth <= MAX_DEPTH) dirs.add(path);
     const owner = dirs.has(path) ? path : above;
     const count = counts.get(owner) ?? { files: 0, bytes: 0 };
     counts.set(owner, count);

@@ -19,11 +19,11 @@ export interface CollectionGrowth {
 const LIMITED: readonly { sample: RegExp; max: number; what: string }[] = [
   { sample: /\{type,entry,previous,revision\}/, max: 2_200, what: "the changes that an API server keeps for watches that reconnect" },
   { sample: /\{index,term,kind,data\}/, max: 20_001, what: "etcd's in-memory Raft log" },
-  { sample: /→ Object \{(name,namespace,count|messages,last_ms|tokens,at_ms)/, max: 4_096, what: "events that may be repeated" },
+  { sample: /→ Object \{(name,namespace,count|messages,lastMs|tokens,atMs)/, max: 4_096, what: "events that may be repeated" },
   { sample: /→ Object \{allowed,reason\}/, max: 20_000, what: "an API server's decisions about who may do what" },
 ];
 
-const ENTRIES_PER_THOUSAND_MAX = 50;
+const MAX_ENTRIES_PER_THOUSAND = 50;
 
 /** Returns the collections that grew between all consecutive snapshots, fastest first. */
 export function growingCollections(snapshots: readonly Snapshot[]): CollectionGrowth[] {
@@ -35,7 +35,7 @@ export function growingCollections(snapshots: readonly Snapshot[]): CollectionGr
       if (sizes.some((one) => one === undefined)) continue; // it is new, or was small before
       const isGrowing = snapshots.slice(1).every(({ pods }, i) => {
         const thousands = (pods - snapshots[i]!.pods) / 1000;
-        return (sizes[i + 1]! - sizes[i]!) / thousands > ENTRIES_PER_THOUSAND_MAX;
+        return (sizes[i + 1]! - sizes[i]!) / thousands > MAX_ENTRIES_PER_THOUSAND;
       });
       const isLimited = LIMITED.some((one) => one.sample.test(sample) && size <= one.max);
       if (isGrowing && !isLimited) found.push({ process, kind, sizes: sizes as number[], sample });

@@ -11,9 +11,9 @@ export interface Collection {
 export interface HeapStats {
   pid: number;
   /** The size of live objects on the V8 heap. */
-  heap_bytes: number;
+  heapBytes: number;
   /** The size of off-heap buffers. */
-  buffer_bytes: number;
+  bufferBytes: number;
   collections: Collection[];
 }
 
@@ -22,8 +22,8 @@ export interface HeapStats {
  * for example, as `this`. So it must not use anything from outside.
  */
 export function collectionsOf(this: (Map<unknown, unknown> | Set<unknown> | unknown[])[]): Collection[] {
-  const SIZE_MIN = 20;
-  const SAMPLE_MAX = 100;
+  const MIN_SIZE = 20;
+  const MAX_SAMPLE = 100;
   const where = globalThis as any;
   // Weak references, so that sampling doesn't keep anything alive.
   where.flotillaSoak ??= { ids: new WeakMap(), last: 0 };
@@ -36,7 +36,7 @@ export function collectionsOf(this: (Map<unknown, unknown> | Set<unknown> | unkn
         typeof thing === "object" && thing !== null
           ? `${thing.constructor?.name} {${Object.keys(thing).slice(0, 6)}}`
           : String(thing).slice(0, 60);
-      return `${nameOf(newest)}${value === undefined ? "" : ` → ${nameOf(value)}`}`.slice(0, SAMPLE_MAX);
+      return `${nameOf(newest)}${value === undefined ? "" : ` → ${nameOf(value)}`}`.slice(0, MAX_SAMPLE);
     } catch {
       return "?";
     }
@@ -52,7 +52,7 @@ export function collectionsOf(this: (Map<unknown, unknown> | Set<unknown> | unkn
   const found: Collection[] = [];
   for (const one of this) {
     const size = sizeOf(one);
-    if (!(size >= SIZE_MIN) || one === (this as unknown)) continue;
+    if (!(size >= MIN_SIZE) || one === (this as unknown)) continue;
     let id = known.ids.get(one);
     if (id === undefined) known.ids.set(one, (id = ++known.last));
     found.push({ id, kind: Array.isArray(one) ? "array" : one instanceof Map ? "Map" : "Set", size, sample: sampleOf(one) });

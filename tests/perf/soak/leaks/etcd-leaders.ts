@@ -25,7 +25,7 @@ export class EtcdLeaders {
   }
 
   /** The largest database size among the members. */
-  async size_bytes(): Promise<number> {
+  async sizeBytes(): Promise<number> {
     const statuses = await eventually("all members respond", () => this.statuses());
     return Math.max(...statuses.map(({ dbSize }) => Number(dbSize)));
   }
@@ -35,7 +35,7 @@ export class EtcdLeaders {
   }
 
   private statuses(): Promise<StatusResponse[]> {
-    return Promise.all(this.members.map((member) => member.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS })));
+    return Promise.all(this.members.map((member) => member.call(MaintenanceService.status, {}, { timeoutMs: TIMEOUT_MS })));
   }
 
   private async changeOnce(): Promise<boolean> {
@@ -43,7 +43,7 @@ export class EtcdLeaders {
     const leading = ids.findIndex(({ id, leader }) => id === leader);
     if (leading < 0) return false;
     const next = (leading + 1) % ids.length;
-    await this.members[leading]!.call(MaintenanceService.moveLeader, { targetID: ids[next]!.id }, { timeout_ms: TIMEOUT_MS });
+    await this.members[leading]!.call(MaintenanceService.moveLeader, { targetID: ids[next]!.id }, { timeoutMs: TIMEOUT_MS });
     return true;
   }
 }

@@ -61,7 +61,7 @@ test("a collection that grows between snapshots is reported with its newest entr
       size,
       sample: id === 2 ? "Object {index,term,kind,data}" : `pod-${id}`,
     }));
-    return { pods, heaps: new Map([["kubelet", { pid: 1, heap_bytes: 0, buffer_bytes: 0, collections }]]) };
+    return { pods, heaps: new Map([["kubelet", { pid: 1, heapBytes: 0, bufferBytes: 0, collections }]]) };
   };
   const found = growingCollections([snapshot(1000, [100, 50, 1000]), snapshot(2000, [1100, 60, 5000]), snapshot(3000, [2100, 55, 9000])]);
   assert.deepEqual(found, [{ process: "kubelet", kind: "Map", sizes: [100, 1100, 2100], sample: "pod-0" }]);

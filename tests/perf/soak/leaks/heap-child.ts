@@ -12,13 +12,13 @@ const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 /** Node opens its inspector on SIGUSR1. */
 async function open(pid: number): Promise<string> {
   process.kill(pid, "SIGUSR1");
-  const end_ms = performance.now() + TIMEOUT_MS;
+  const endMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     try {
       const [target] = (await (await fetch(`${INSPECTOR}/json/list`)).json()) as { webSocketDebuggerUrl: string }[];
       return target!.webSocketDebuggerUrl;
     } catch (error) {
-      if (performance.now() > end_ms) throw new Error(`the inspector of ${pid} doesn't respond`, { cause: error });
+      if (performance.now() > endMs) throw new Error(`the inspector of ${pid} doesn't respond`, { cause: error });
       await pause(50);
     }
   }
@@ -76,7 +76,7 @@ async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapS
   await call("Runtime.evaluate", { expression: "void setTimeout(() => process._debugEnd(), 20)" });
   socket.close();
   await closed();
-  return { pid, heap_bytes: result.value.heapUsed, buffer_bytes: result.value.arrayBuffers, collections };
+  return { pid, heapBytes: result.value.heapUsed, bufferBytes: result.value.arrayBuffers, collections };
 }
 
 const pids = process.argv

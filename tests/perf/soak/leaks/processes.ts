@@ -7,7 +7,7 @@ export interface ClusterProcess {
   name: string | undefined;
   threads: number;
   descriptors: number;
-  resident_bytes: number;
+  residentBytes: number;
   /** The inodes of its namespaces. */
   network: string;
   mounts: string;
@@ -48,7 +48,7 @@ function readProcess(pid: number, home: string): Found | undefined {
       name: bundle && isOurs ? `${basename(bundle, ".mjs")}${node ? `@${node}` : ""}` : undefined,
       threads: field("Threads"),
       descriptors: readdirSync(`${dir}/fd`).length,
-      resident_bytes: field("VmRSS") * 1024,
+      residentBytes: field("VmRSS") * 1024,
       network: readlinkSync(`${dir}/ns/net`),
       mounts: readlinkSync(`${dir}/ns/mnt`),
     };

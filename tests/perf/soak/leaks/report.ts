@@ -1,12 +1,12 @@
 import type { CollectionGrowth } from "./collection-growth.ts";
 import { type Growth, table } from "./growth.ts";
 
-const ROWS_MAX = 25;
+const MAX_ROWS = 25;
 
 /** Says what leaks, and what has grown most within the limits. */
 export function reportOf(growths: readonly Growth[], collections: readonly CollectionGrowth[]): string {
   const leaks = growths.filter((growth) => growth.leaks);
-  const others = growths.filter((growth) => !growth.leaks && growth.perThousand > 0).slice(0, ROWS_MAX);
+  const others = growths.filter((growth) => !growth.leaks && growth.perThousand > 0).slice(0, MAX_ROWS);
   const count = leaks.length + collections.length;
   return [
     count === 0 ? "NOTHING LEAKS" : count === 1 ? "1 LEAK" : `${count} LEAKS`,

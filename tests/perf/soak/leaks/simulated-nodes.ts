@@ -120,14 +120,14 @@ const RETRY_TIMEOUT_MS = 120_000;
 
 /** Sends a request, and retries if the server is busy or the etcd leader changes. @throws Error if the final status isn't 2xx */
 export async function send(api: ApiAccess, method: string, path: string, body?: object): Promise<any> {
-  const began_ms = performance.now();
+  const beganMs = performance.now();
   for (let attempt = 1; ; attempt++) {
     const reply = await api.call(method, path, body).catch((error: Error) => ({ status: 0, body: error.message }));
     if (reply.status >= 200 && reply.status < 300) return reply.body;
     // An earlier attempt may have succeeded although its response was lost.
     if (attempt > 1 && ((method === "POST" && reply.status === 409) || (method === "DELETE" && reply.status === 404))) return reply.body;
     const isFinal = reply.status >= 400 && reply.status < 500 && reply.status !== 429;
-    if (isFinal || performance.now() - began_ms > RETRY_TIMEOUT_MS)
+    if (isFinal || performance.now() - beganMs > RETRY_TIMEOUT_MS)
       throw new Error(`${method} ${path}: ${reply.status} ${JSON.stringify(reply.body)}`);
     await new Promise((resolve) => setTimeout(resolve, Math.min(100 * attempt, 2000)));
   }

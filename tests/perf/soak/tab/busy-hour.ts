@@ -10,7 +10,7 @@ const FAULTS = [
   "stop worker3",
   "start worker3",
 ];
-const EVERY_S = 12;
+const EVERY_SECONDS = 12;
 
 const containers = [{ name: "one", image: "busybox", command: ["sh", "-c", "echo begins; sleep 20"] }];
 /** Three new pods every minute, which are deleted a minute after they finish. */
@@ -41,6 +41,6 @@ const WEB = {
  * @param speed the ratio of cluster time to real time, if the browser can keep up
  */
 export function busyHour(minutes: number, speed: number): string {
-  const steps = Array.from({ length: (minutes * 60) / EVERY_S }, (_, at) => `after ${EVERY_S}s ${FAULTS[at % FAULTS.length]}`);
+  const steps = Array.from({ length: (minutes * 60) / EVERY_SECONDS }, (_, at) => `after ${EVERY_SECONDS}s ${FAULTS[at % FAULTS.length]}`);
   return JSON.stringify({ speed, objects: [WEB, VISITORS], steps });
 }

@@ -7,15 +7,15 @@ export interface Snapshot {
 export interface Growth {
   what: string;
   /** The medians of the first and the last quarter of the time that counts. */
-  before_bytes: number;
-  after_bytes: number;
+  beforeBytes: number;
+  afterBytes: number;
   isFlat: boolean;
 }
 
 /** The first part of the time only fills caches, logs and the recording, which have limits. */
 const WARM_UP_FRACTION = 0.5;
 /** Memory counts as flat if it grows by less than this fraction in the rest of the time. */
-const GROWTH_MAX = 0.1;
+const MAX_GROWTH = 0.1;
 /** Growth below this is treated as noise. */
 const NOISE_BYTES = 3e6;
 
@@ -26,9 +26,9 @@ export function growthOf(snapshots: readonly Snapshot[]): Growth[] {
   const quarter = Math.ceil(late.length / 4);
   return Object.keys(snapshots[0]?.memory ?? {}).map((what) => {
     const sizes = late.map(({ memory }) => memory[what]!);
-    const before_bytes = median(sizes.slice(0, quarter));
-    const after_bytes = median(sizes.slice(-quarter));
-    return { what, before_bytes, after_bytes, isFlat: after_bytes - before_bytes < Math.max(NOISE_BYTES, before_bytes * GROWTH_MAX) };
+    const beforeBytes = median(sizes.slice(0, quarter));
+    const afterBytes = median(sizes.slice(-quarter));
+    return { what, beforeBytes, afterBytes, isFlat: afterBytes - beforeBytes < Math.max(NOISE_BYTES, beforeBytes * MAX_GROWTH) };
   });
 }
 

@@ -67,4 +67,4 @@ export function eventLines(events: readonly Json[]): string[] {
   return [...new Set(lines)];
 }
 
-const normalize = (text: string): string => VOLATILE.reduce((so_far, [pattern, word]) => so_far.replace(pattern, word), text);
+const normalize = (text: string): string => VOLATILE.reduce((soFar, [pattern, word]) => soFar.replace(pattern, word), text);

@@ -15,7 +15,7 @@ export const NODE_OF = { ours: "worker1", upstream: "worker2" } as const;
 
 /** Port of upstream's kubelet. The paused one keeps the usual port. */
 const PORT = 10350;
-const READY_MS_MAX = 60_000;
+const MAX_READY_MS = 60_000;
 
 export class Nodes {
   readonly cluster: TestCluster;
@@ -77,7 +77,7 @@ export class Nodes {
         const ready = status.conditions.find(({ type }: { type: string }) => type === "Ready");
         return status.daemonEndpoints.kubeletEndpoint.Port === PORT && ready.status === "True";
       },
-      READY_MS_MAX,
+      MAX_READY_MS,
     );
   }
 

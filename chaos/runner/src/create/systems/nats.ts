@@ -3,7 +3,7 @@ import { type Detector, unsupported } from "./detector.ts";
 import type { System } from "./system.ts";
 
 const PORT = 4222;
-const REPLICAS_MAX = 3;
+const MAX_REPLICAS = 3;
 
 /** Also as the official chart lays it out. */
 export const nats: System = {
@@ -16,7 +16,7 @@ export const nats: System = {
     if (!/\bjetstream\b|\s--?js\b/.test(server.configuration)) unsupported("neither its arguments nor its ConfigMaps enable JetStream");
     if (/--tls|\btls"?\s*:?\s*\{/.test(server.configuration)) unsupported("the server uses TLS");
     const addresses = await detector.addresses(servers, detector.port(server, PORT));
-    return { workload: { nats: { servers: addresses, replicas: Math.min(servers.length, REPLICAS_MAX), ...loginOf(server, detector) } } };
+    return { workload: { nats: { servers: addresses, replicas: Math.min(servers.length, MAX_REPLICAS), ...loginOf(server, detector) } } };
   },
 };
 

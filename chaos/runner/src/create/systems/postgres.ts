@@ -4,7 +4,7 @@ import type { System } from "./system.ts";
 
 const PORT = 5432;
 /** Patroni's default for the leader lock. */
-const TTL_S = 30;
+const TTL_SECONDS = 30;
 
 /** Also under Patroni, and as Bitnami's chart, Zalando's operator and CloudNativePG lay it out. */
 export const postgres: System = {
@@ -29,7 +29,7 @@ export const postgres: System = {
       },
       primary: { service },
       ...(hasPatroni &&
-        servers.length > 1 && { locksInApi: true, failover_s: Number(/\bttl"?: *(\d+)/.exec(configuration)?.[1] ?? TTL_S) }),
+        servers.length > 1 && { locksInApi: true, failoverSeconds: Number(/\bttl"?: *(\d+)/.exec(configuration)?.[1] ?? TTL_SECONDS) }),
     };
   },
 };

@@ -38,9 +38,9 @@ export const redis: System = {
       return { workload: { redis: { host: route.service, port: route.port, password } }, primary: { service: route.service } };
     }
     if (password && !setting) unsupported("no variable of the server has the password, with which redis-cli could ask for its role");
-    const { host, sentinel, failover_s } = await proposeSentinel(sentinels, detector);
+    const { host, sentinel, failoverSeconds } = await proposeSentinel(sentinels, detector);
     const primary = { container: server.container.name, command: ["sh", "-c", roleCommand(server, port, setting)] };
-    return { workload: { singlePrimary: true, redis: { host, password, sentinel } }, primary, failover_s };
+    return { workload: { singlePrimary: true, redis: { host, password, sentinel } }, primary, failoverSeconds };
   },
 };
 
@@ -74,8 +74,8 @@ async function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector)
   );
   const setting = sentinel.setting("REDIS_SENTINEL_PASSWORD", "SENTINELAUTH", ...PASSWORD_VARIABLES);
   const password = setting && detector.reference("Sentinel password", setting);
-  const downAfter_ms = Number(/down-after-milliseconds \S+ (\d+)/.exec(configuration)?.[1] ?? DOWN_AFTER_MS);
-  return { host: service, sentinel: { masterName, port, password }, failover_s: Math.ceil(downAfter_ms / 1000) };
+  const downAfterMs = Number(/down-after-milliseconds \S+ (\d+)/.exec(configuration)?.[1] ?? DOWN_AFTER_MS);
+  return { host: service, sentinel: { masterName, port, password }, failoverSeconds: Math.ceil(downAfterMs / 1000) };
 }
 
 /** A shell command that succeeds in the primary. */

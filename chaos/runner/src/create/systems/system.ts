@@ -24,7 +24,7 @@ export interface Proposal {
   /** How to tell which pod is the primary. */
   primary?: Pick<Role, "command" | "container" | "service">;
   /** How long the system is configured to wait before it fails over. Missing if it isn't known to fail over. */
-  failover_s?: number;
+  failoverSeconds?: number;
   /** Whether it may keep its leader lock in the Kubernetes API, so that a primary that still reaches the API stays the primary. */
   locksInApi?: boolean;
 }

@@ -36,14 +36,14 @@ export const methodsOf = ({ action, methods = [] }: IoChaos): string[] =>
   action === "full" ? ["write"] : methods.map((method) => method.toLowerCase());
 
 /** The API server only accepts rules with a bounded cost, so lists and strings with rules need a limit. */
-const METHODS_MAX = 50;
+const MAX_METHODS = 50;
 const PATH_MAX = 1024;
 /** FUSE takes this error to mean that the file system never supports an operation. */
 const ENOSYS = 38;
-const ERRNO_MAX = 133;
-const UINT32_MAX = 2 ** 32 - 1;
+const MAX_ERRNO = 133;
+const MAX_UINT32 = 2 ** 32 - 1;
 /** Each one is a write of its own. */
-const CORRUPTED_BYTES_MAX = 1000;
+const MAX_CORRUPTED_BYTES = 1000;
 
 const integer = (minimum: number, maximum = Number.MAX_SAFE_INTEGER): JsonSchema => ({ type: "integer", minimum, maximum });
 const path: JsonSchema = { type: "string", minLength: 1, maxLength: PATH_MAX };
@@ -64,10 +64,10 @@ const ATTRIBUTES = object({
   mtime: time("The time of the last modification."),
   ctime: time("The time of the last status change."),
   perm: described("The permission bits, in decimal: 72 is `--x--x---`.", integer(0, 0o7777)),
-  nlink: described("The number of hard links.", integer(0, UINT32_MAX)),
-  uid: described("The owner's ID.", integer(0, UINT32_MAX - 1)),
-  gid: described("The group's ID.", integer(0, UINT32_MAX - 1)),
-  rdev: described("The number of a device file.", integer(0, UINT32_MAX)),
+  nlink: described("The number of hard links.", integer(0, MAX_UINT32)),
+  uid: described("The owner's ID.", integer(0, MAX_UINT32 - 1)),
+  gid: described("The group's ID.", integer(0, MAX_UINT32 - 1)),
+  rdev: described("The number of a device file.", integer(0, MAX_UINT32)),
 });
 
 const MISTAKE = object(
@@ -102,13 +102,13 @@ export const IO_CHAOS: JsonSchema = described(
       volumePath: described("The `mountPath` of the volume.", { ...path, pattern: "^/[^\\n]*$" }),
       containerNames: described("The containers to target. Defaults to the first one that mounts the volume.", { ...texts, minItems: 1 }),
       path: described("The affected files, as a glob of paths in the container with `*`, `?` and `**`. Defaults to all.", path),
-      methods: described("The affected operations. Defaults to all.", { ...list(choice(...inBothCases(METHODS))), maxItems: METHODS_MAX }),
+      methods: described("The affected operations. Defaults to all.", { ...list(choice(...inBothCases(METHODS))), maxItems: MAX_METHODS }),
       percent: described("The percentage of matching operations that are affected, or of files for `corrupt` and `truncate`.", {
         ...integer(1, 100),
         default: 100,
       }),
       delay: described("The delay of each operation, for `latency`.", { ...duration, maxLength: 64 }),
-      errno: described("The error for `fault`, such as 5 (EIO), 28 (ENOSPC) or 30 (EROFS).", integer(1, ERRNO_MAX)),
+      errno: described("The error for `fault`, such as 5 (EIO), 28 (ENOSPC) or 30 (EROFS).", integer(1, MAX_ERRNO)),
       attr: described("The attributes for `attrOverride`.", { ...ATTRIBUTES, minProperties: 1 }),
       mistake: described("How `mistake` changes the data.", MISTAKE),
       bytes: described("How many bytes of each file `corrupt` changes, or `truncate` removes from its end. Defaults to 1.", integer(1)),
@@ -141,8 +141,8 @@ export const IO_CHAOS: JsonSchema = described(
         fieldPath: ".errno",
       },
       {
-        rule: `self.action != 'corrupt' || !has(self.bytes) || self.bytes <= ${CORRUPTED_BYTES_MAX}`,
-        message: `must be at most ${CORRUPTED_BYTES_MAX} for the action corrupt`,
+        rule: `self.action != 'corrupt' || !has(self.bytes) || self.bytes <= ${MAX_CORRUPTED_BYTES}`,
+        message: `must be at most ${MAX_CORRUPTED_BYTES} for the action corrupt`,
         fieldPath: ".bytes",
       },
       {

@@ -125,9 +125,9 @@ const permille = (text = "0"): number => Math.round(Number(text) * 10);
 const millis = (text: string): number => Math.round(durationToMs(text));
 
 function bytesPerSecond(text: string): number {
-  const unit_bytes = BYTES[text.replace(/^\d+ ?/, "").toLowerCase()];
-  if (unit_bytes === undefined) throw new Error(`invalid rate "${text}"`);
-  return Math.max(1, Math.round(Number.parseInt(text, 10) * unit_bytes));
+  const unitBytes = BYTES[text.replace(/^\d+ ?/, "").toLowerCase()];
+  if (unitBytes === undefined) throw new Error(`invalid rate "${text}"`);
+  return Math.max(1, Math.round(Number.parseInt(text, 10) * unitBytes));
 }
 
 /** Converts a spec to the control API's format. */

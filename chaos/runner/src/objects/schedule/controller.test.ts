@@ -54,9 +54,9 @@ async function setUp(spec: object) {
         await clock.advanceAsync(1000);
         recordStarts();
         for (const fault of api.all(PodChaos)) {
-          const age_ms = clock.now() - Date.parse(fault.metadata.creationTimestamp!);
+          const ageMs = clock.now() - Date.parse(fault.metadata.creationTimestamp!);
           if (fault.status) continue;
-          if (age_ms < parseDuration(fault.spec.duration!)!) continue;
+          if (ageMs < parseDuration(fault.spec.duration!)!) continue;
           const status = {
             experiment: { desiredPhase: "Stop", containerRecords: [] },
             conditions: [{ type: "AllRecovered", status: "True" }],

@@ -69,20 +69,17 @@ export class ScheduleController {
       events.event(schedule, "Warning", "Failed", errors.list.map(({ field, message }) => `${field}: ${message}`).join(", "));
       return undefined;
     }
-    const now_ms = clock.now();
+    const nowMs = clock.now();
     const paused = metadata.annotations?.[PAUSE] === "true";
-    const { active, expired } = this.children(schedule, now_ms);
+    const { active, expired } = this.children(schedule, nowMs);
     await this.pause(schedule, active, paused);
     for (const child of expired) await this.remove(spec.type, child);
     if (paused) return this.write(schedule, active, status?.time);
-    const plan = planSchedule(spec, Date.parse(status?.time ?? metadata.creationTimestamp), now_ms);
+    const plan = planSchedule(spec, Date.parse(status?.time ?? metadata.creationTimestamp), nowMs);
     const started = await this.startDue(schedule, plan, active);
-    await this.write(schedule, started ? [...active, started] : active, started ? rfc3339(now_ms) : status?.time);
-    const waits = [
-      plan.next_ms === undefined ? [] : [plan.next_ms - now_ms],
-      active.length > 0 || started ? [POLL_INTERVAL_MS] : [],
-    ].flat();
-    return waits.length > 0 ? { requeueAfter_ms: Math.min(...waits) } : undefined;
+    await this.write(schedule, started ? [...active, started] : active, started ? rfc3339(nowMs) : status?.time);
+    const waits = [plan.nextMs === undefined ? [] : [plan.nextMs - nowMs], active.length > 0 || started ? [POLL_INTERVAL_MS] : []].flat();
+    return waits.length > 0 ? { requeueAfterMs: Math.min(...waits) } : undefined;
   }
 
   /** Starts the due run, unless the concurrency policy forbids it. */
@@ -91,32 +88,32 @@ export class ScheduleController {
     plan: SchedulePlan,
     active: readonly Stored<Child>[],
   ): Promise<Stored<Child> | undefined> {
-    const { due_ms, late_ms, tooMany } = plan;
-    const latest_ms = due_ms ?? late_ms;
-    if (tooMany && latest_ms !== undefined)
-      this.warnOnce(schedule, latest_ms, "MissSchedule", "more than 100 starts were missed; is a clock wrong?");
-    if (late_ms !== undefined) {
+    const { dueMs, lateMs, tooMany } = plan;
+    const latestMs = dueMs ?? lateMs;
+    if (tooMany && latestMs !== undefined)
+      this.warnOnce(schedule, latestMs, "MissSchedule", "more than 100 starts were missed; is a clock wrong?");
+    if (lateMs !== undefined) {
       const limit = `${schedule.spec.startingDeadlineSeconds} s, the startingDeadlineSeconds`;
       this.warnOnce(
         schedule,
-        late_ms,
+        lateMs,
         "MissSchedule",
-        `the start of ${rfc3339(late_ms)} is skipped, because it would be late by more than ${limit}`,
+        `the start of ${rfc3339(lateMs)} is skipped, because it would be late by more than ${limit}`,
       );
     }
-    if (due_ms === undefined) return undefined;
+    if (dueMs === undefined) return undefined;
     if (schedule.spec.concurrencyPolicy === "Forbid" && isNonEmpty(active)) {
-      this.warnOnce(schedule, due_ms, "Forbid", `${active[0].metadata.name} is still running, so this run is skipped`);
+      this.warnOnce(schedule, dueMs, "Forbid", `${active[0].metadata.name} is still running, so this run is skipped`);
       return undefined;
     }
-    return this.create(schedule, due_ms);
+    return this.create(schedule, dueMs);
   }
 
-  private async create(schedule: Stored<ScheduleObject>, due_ms: number): Promise<Stored<Child> | undefined> {
+  private async create(schedule: Stored<ScheduleObject>, dueMs: number): Promise<Stored<Child> | undefined> {
     const { api, events } = this.deps;
     const { spec, metadata } = schedule;
     // The name is derived from the scheduled time, which makes creation idempotent.
-    const name = `${metadata.name}-${shortHash(`${metadata.uid} ${due_ms}`)}`;
+    const name = `${metadata.name}-${shortHash(`${metadata.uid} ${dueMs}`)}`;
     const object = {
       metadata: {
         name,
@@ -141,14 +138,14 @@ export class ScheduleController {
    * Returns the schedule's active children, and the finished ones beyond historyLimit. As in Chaos Mesh, the limit counts both, but active
    * ones are never deleted.
    */
-  private children({ metadata, spec }: Stored<ScheduleObject>, now_ms: number): { active: Stored<Child>[]; expired: Stored<Child>[] } {
+  private children({ metadata, spec }: Stored<ScheduleObject>, nowMs: number): { active: Stored<Child>[]; expired: Stored<Child>[] } {
     const { lister } = this.deps.informers.informer(typeOf(spec.type));
     const all = lister.list({ namespace: metadata.namespace }).filter((child) => controllerOf(child)?.uid === metadata.uid);
     all.sort((a, b) => Date.parse(b.metadata.creationTimestamp) - Date.parse(a.metadata.creationTimestamp));
     const isFinished = (child: Child) =>
       spec.type === Workflows.kind
         ? isWorkflowFinished(child as WorkflowObject)
-        : isFaultFinished(spec.type, child as Stored<ChaosObject>, now_ms);
+        : isFaultFinished(spec.type, child as Stored<ChaosObject>, nowMs);
     return { active: all.filter((child) => !isFinished(child)), expired: all.slice(spec.historyLimit ?? 0).filter(isFinished) };
   }
 
@@ -188,10 +185,10 @@ export class ScheduleController {
   }
 
   /** Records a warning event, once per scheduled time and reason. */
-  private warnOnce(schedule: Stored<ScheduleObject>, start_ms: number, reason: string, message: string): void {
+  private warnOnce(schedule: Stored<ScheduleObject>, startMs: number, reason: string, message: string): void {
     const warnedAt = this.warned.get(schedule.metadata.uid) ?? new Map<string, number>();
-    if (warnedAt.get(reason) === start_ms) return;
-    this.warned.set(schedule.metadata.uid, warnedAt.set(reason, start_ms));
+    if (warnedAt.get(reason) === startMs) return;
+    this.warned.set(schedule.metadata.uid, warnedAt.set(reason, startMs));
     this.deps.events.event(schedule, "Warning", reason, message);
   }
 }

@@ -1,7 +1,7 @@
 import { isNotFound, type Stored } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { MutationCache, Reconciler, type Result, selfKey } from "@flotilla/controller";
-import { advance, durationEnd_ms, initialStatus, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
+import { advance, durationEndMs, initialStatus, nextCheckMs, type StatusCheckStatus } from "../../flow/status-check.ts";
 import { checkHttp } from "../../watch/check-http.ts";
 import type { ControllerDeps } from "../deps.ts";
 import { type StatusCheckObject, StatusChecks } from "../types.ts";
@@ -24,21 +24,21 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
   const reconcile = async (check: Stored<StatusCheckObject>): Promise<Result> => {
     const { spec } = check;
     const status = check.status?.startTime ? check.status : initialStatus(clock.now());
-    const due_ms = nextCheck_ms(spec, status);
-    if (check.metadata.deletionTimestamp || due_ms === undefined) return undefined;
-    const end_ms = durationEnd_ms(spec, status);
-    const now_ms = clock.now();
-    if (now_ms < Math.min(due_ms, end_ms)) return { requeueAfter_ms: Math.min(due_ms, end_ms) - now_ms };
-    const result = now_ms < end_ms ? await checkHttp(spec, clock, requests) : undefined;
-    const next = advance(spec, status, result && { outcome: result.outcome, started_ms: now_ms }, clock.now());
+    const dueMs = nextCheckMs(spec, status);
+    if (check.metadata.deletionTimestamp || dueMs === undefined) return undefined;
+    const endMs = durationEndMs(spec, status);
+    const nowMs = clock.now();
+    if (nowMs < Math.min(dueMs, endMs)) return { requeueAfterMs: Math.min(dueMs, endMs) - nowMs };
+    const result = nowMs < endMs ? await checkHttp(spec, clock, requests) : undefined;
+    const next = advance(spec, status, result && { outcome: result.outcome, startedMs: nowMs }, clock.now());
     if (result?.why) events.event(check, "Warning", "StatusCheckExecutionFailed", result.why);
     const completed = next.conditions.find(({ type }) => type === "Completed");
     if (completed?.status === "True") {
       events.event(check, "Normal", "StatusCheckCompleted", completed.reason);
     }
     await write(check, next);
-    const next_ms = nextCheck_ms(spec, next);
-    return next_ms === undefined ? undefined : { requeueAfter_ms: Math.min(next_ms, end_ms) - clock.now() };
+    const nextMs = nextCheckMs(spec, next);
+    return nextMs === undefined ? undefined : { requeueAfterMs: Math.min(nextMs, endMs) - clock.now() };
   };
 
   const reconciler = new Reconciler(deps, {

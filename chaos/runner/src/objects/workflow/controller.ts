@@ -111,7 +111,7 @@ export class WorkflowController {
       steps: [...states.values()].map(({ node }) => stepOf(node)),
       work: new Map([...states].map(([nodeName, state]) => [nodeName, workOf(state)])),
       isAborted: workflow.metadata.annotations?.[ABORT] === "true",
-      now_ms: clock.now(),
+      nowMs: clock.now(),
     });
     await this.applyPlan(workflow, plan, states);
     if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
@@ -119,8 +119,8 @@ export class WorkflowController {
     if (!semanticEqual(status, workflow.status ?? {})) {
       await api.patch(Workflows, name, { type: "merge", body: { status } }, { namespace, subresource: "status" }).catch(ignoreMissing);
     }
-    const waits_ms = [plan.next_ms === undefined ? [] : plan.next_ms - clock.now(), hasAllResults ? [] : LOG_RETRY_MS].flat();
-    return waits_ms.length > 0 ? { requeueAfter_ms: Math.min(...waits_ms) } : undefined;
+    const waitsMs = [plan.nextMs === undefined ? [] : plan.nextMs - clock.now(), hasAllResults ? [] : LOG_RETRY_MS].flat();
+    return waitsMs.length > 0 ? { requeueAfterMs: Math.min(...waitsMs) } : undefined;
   }
 
   /** An aborted Workflow is also Accomplished. As in Chaos Mesh, the annotation shows that a status check has aborted it. */
@@ -220,7 +220,7 @@ function statusOf(
   { status = {} }: WorkflowObject,
   { entry: { name, step } }: WorkflowPlan,
   root: WorkflowNodeObject | undefined,
-  now_ms: number,
+  nowMs: number,
 ): WorkflowStatus {
   if (!root) return status;
   const startTime = status.startTime ?? root.spec.startTime;
@@ -228,7 +228,7 @@ function statusOf(
   return {
     entryNode: name,
     startTime,
-    ...(step?.end ? { endTime: status.endTime ?? rfc3339(now_ms) } : {}),
+    ...(step?.end ? { endTime: status.endTime ?? rfc3339(nowMs) } : {}),
     conditions: [{ type: "Scheduled", status: "True", reason: "", startTime }, accomplished],
   };
 }

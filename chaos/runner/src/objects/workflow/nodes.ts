@@ -18,7 +18,7 @@ export function stepOf({ metadata, spec, status }: Stored<WorkflowNodeObject>): 
     template: spec.templateName,
     type: spec.type,
     children: spec.children ?? [],
-    deadline_ms: spec.deadline ? Date.parse(spec.deadline) : undefined,
+    deadlineMs: spec.deadline ? Date.parse(spec.deadline) : undefined,
     end: ENDS.find((end) => status?.conditions?.some(({ type, status }) => type === end && status === "True")),
   };
 }
@@ -114,15 +114,15 @@ function withEnd(conditions: NodeCondition[], end: EndReason | undefined): NodeC
 }
 
 /** The spec of a new node. Its deadline is never later than its parent's. */
-export function nodeSpec({ templates }: Workflow, workflowName: string, { template, parent }: StepSlot, now_ms: number) {
+export function nodeSpec({ templates }: Workflow, workflowName: string, { template, parent }: StepSlot, nowMs: number) {
   const { name, templateType, deadline, ...fields } = templates.find((each) => each.name === template)!;
-  const ends = [deadline ? now_ms + durationToMs(deadline) : [], parent?.deadline_ms ?? []].flat();
+  const ends = [deadline ? nowMs + durationToMs(deadline) : [], parent?.deadlineMs ?? []].flat();
   return {
     ...fields,
     templateName: name,
     workflowName,
     type: templateType,
-    startTime: rfc3339(now_ms),
+    startTime: rfc3339(nowMs),
     // API timestamps have second precision. Round up, or a short step would expire immediately.
     ...(ends.length > 0 ? { deadline: rfc3339(Math.ceil(Math.min(...ends) / 1000) * 1000) } : {}),
   } satisfies WorkflowNodeObject["spec"];

@@ -20,7 +20,7 @@ export interface StepDeps {
   /** Called before a target is hit. */
   onInjection: (injection: Injection) => Promise<InjectionCallbacks>;
   /** Reports progress to the user. */
-  progress: (text: string, at_ms?: number) => void;
+  progress: (text: string, atMs?: number) => void;
   /** Called for everything that keeps the experiment from passing, but doesn't abort the workflow. */
   report: (finding: Finding) => void;
   /** Aborts when the step must stop, with an `EndReason` as its reason. The step then heals its faults. */

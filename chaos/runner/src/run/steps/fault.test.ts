@@ -17,14 +17,14 @@ for (const [what, status] of Object.entries({
     const cluster = new SimulatedCluster();
     const setStatus = (status: object) =>
       cluster.api.patch(Pods, "web-1", { type: "merge", body: { status } }, { namespace: "default", subresource: "status" });
-    const injected_ms: number[] = [];
+    const injectedMs: number[] = [];
     cluster.onFault = () => {
-      if (injected_ms.push(cluster.clock.monotonic()) > 1) return;
+      if (injectedMs.push(cluster.clock.monotonic()) > 1) return;
       void setStatus(status);
       cluster.later(10_000, () => setStatus({ phase: "Running", containerStatuses: null }));
     };
     const { verdict } = await cluster.run({ load: [], faults: { entry: "twice", templates } });
-    const [first_ms = 0, second_ms = 0] = injected_ms;
-    assert.deepEqual([verdict, Math.floor((second_ms - first_ms) / 1000)], ["passed", 10]);
+    const [firstMs = 0, secondMs = 0] = injectedMs;
+    assert.deepEqual([verdict, Math.floor((secondMs - firstMs) / 1000)], ["passed", 10]);
   });
 }

@@ -16,14 +16,14 @@ const SEARCH_INTERVAL_MS = 200;
 /** Injects a fault into its targets, waits for its deadline, and heals it. Resolves to the proofs that it took effect. */
 export async function runFault(template: Template, deps: StepDeps): Promise<RunResult["proofs"]> {
   const kind = faultKind(template.templateType);
-  const start_ms = deps.clock.monotonic();
+  const startMs = deps.clock.monotonic();
   const { name, deadline, untilFailover } = template;
   const injections = await findTargets(kind, template, deps);
   const over = new AbortController();
   // This notes the role's holders, which the injection may already change.
   const failover = untilFailover ? deps.waitForFailover(untilFailover, over.signal).finally(() => over.abort()) : undefined;
   // Wait for all injections even if some fail, so that the successful ones are healed.
-  const results = await Promise.allSettled(injections.map((injection) => inject(injection, start_ms, deps)));
+  const results = await Promise.allSettled(injections.map((injection) => inject(injection, startMs, deps)));
   const injected = results.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = results.find((each) => each.status === "rejected");
   const stopped = AbortSignal.any(injected.flatMap((fault) => fault.stopped ?? []));
@@ -42,18 +42,18 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
 async function findTargets(kind: FaultKind<unknown>, template: Template, deps: StepDeps): Promise<Injection[]> {
   const { clock, context, signal } = deps;
   const isAfterFault = deps.hasInjected();
-  const search_ms = isAfterFault ? SEARCH_AFTER_FAULT_MS : SEARCH_MS;
+  const searchMs = isAfterFault ? SEARCH_AFTER_FAULT_MS : SEARCH_MS;
   const spec = template[kind.field];
   const roles = roleReferences(kind.schema, spec).map(({ name }) => name);
   if (template.untilFailover) roles.push(template.untilFailover);
-  for (const end_ms = clock.monotonic() + search_ms; ; await sleep(clock, SEARCH_INTERVAL_MS, signal)) {
+  for (const endMs = clock.monotonic() + searchMs; ; await sleep(clock, SEARCH_INTERVAL_MS, signal)) {
     try {
       const injections = kind.injections(spec, await context(roles, signal));
       const mayRestart = isAfterFault && injections.some(({ isTargetDown }) => isTargetDown);
-      if (!mayRestart || clock.monotonic() > end_ms) return injections;
+      if (!mayRestart || clock.monotonic() > endMs) return injections;
       if (signal.aborted) return [];
     } catch (error) {
-      if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > end_ms) throw error;
+      if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > endMs) throw error;
     }
   }
 }
@@ -65,28 +65,28 @@ interface InjectedFault {
   stopped?: AbortSignal;
 }
 
-/** Injects the fault into one target. @param start_ms when the step began */
-async function inject(injection: Injection, start_ms: number, deps: StepDeps): Promise<InjectedFault> {
+/** Injects the fault into one target. @param startMs when the step began */
+async function inject(injection: Injection, startMs: number, deps: StepDeps): Promise<InjectedFault> {
   const { control, clock, owner, progress } = deps;
   const { what } = injection;
   const watched = await deps.onInjection(injection);
   if (injection.kind === "once") {
-    const { message: effect, atMs } = await injection.run();
-    const at_ms = watched.injected(atMs);
-    progress(`${effect}${what.endsWith(", the leader") ? ", the leader" : ""}`, at_ms);
-    return { end: async () => ({ what, effect, tookEffect: true, delay_ms: at_ms - start_ms }) };
+    const { message: effect, atMs: reportedMs } = await injection.run();
+    const atMs = watched.injected(reportedMs);
+    progress(`${effect}${what.endsWith(", the leader") ? ", the leader" : ""}`, atMs);
+    return { end: async () => ({ what, effect, tookEffect: true, delayMs: atMs - startMs }) };
   }
   const fault = await LeasedFault.begin(control, clock, injection.fault, owner);
-  const at_ms = watched.injected(fault.since_ms);
-  progress(fault.tookEffect ? `${what}: ${fault.effect}` : what, at_ms);
+  const atMs = watched.injected(fault.sinceMs);
+  progress(fault.tookEffect ? `${what}: ${fault.effect}` : what, atMs);
   const end = async () => {
-    const end_ms = clock.monotonic();
+    const endMs = clock.monotonic();
     const { effect, tookEffect, lostBecause } = await fault.release();
     if (lostBecause) deps.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
-    const heal_ms = clock.monotonic() - end_ms;
+    const healMs = clock.monotonic() - endMs;
     watched.healed();
     progress(`healed ${what}: ${effect}`);
-    return { what, effect, tookEffect, delay_ms: at_ms - start_ms, heal_ms };
+    return { what, effect, tookEffect, delayMs: atMs - startMs, healMs };
   };
   return { end, stopped: fault.stopped };
 }

@@ -18,15 +18,15 @@ export async function runSchedule(spec: ScheduleSpec, deadline: string | undefin
   const proofs: RunResult["proofs"] = [];
   const running = new Set<Promise<void>>();
   let failure: unknown;
-  for (let last_ms = clock.now(); !signal.aborted && !failure; ) {
-    const { due_ms, next_ms, late_ms } = planSchedule(spec, last_ms, clock.now());
-    if (due_ms === undefined) {
-      if (late_ms !== undefined) progress(`${spec.type} is not started, because it would be later than startingDeadlineSeconds allows`);
-      if (next_ms === undefined) throw new Error(`the schedule "${spec.schedule}" has no start`);
-      await sleep(clock, next_ms - clock.now(), signal);
+  for (let lastMs = clock.now(); !signal.aborted && !failure; ) {
+    const { dueMs, nextMs, lateMs } = planSchedule(spec, lastMs, clock.now());
+    if (dueMs === undefined) {
+      if (lateMs !== undefined) progress(`${spec.type} is not started, because it would be later than startingDeadlineSeconds allows`);
+      if (nextMs === undefined) throw new Error(`the schedule "${spec.schedule}" has no start`);
+      await sleep(clock, nextMs - clock.now(), signal);
       continue;
     }
-    last_ms = due_ms;
+    lastMs = dueMs;
     if (running.size > 0 && spec.concurrencyPolicy === "Forbid") {
       progress(`${spec.type} is not started, because the previous one is still running`);
       continue;

@@ -1,5 +1,5 @@
 import { assert, sleep } from "@flotilla/base";
-import { advance, durationEnd_ms, initialStatus, isTrue, nextCheck_ms } from "../../flow/status-check.ts";
+import { advance, durationEndMs, initialStatus, isTrue, nextCheckMs } from "../../flow/status-check.ts";
 import type { Template } from "../../flow/types.ts";
 import { checkHttp, type HttpCheckResult } from "../../watch/check-http.ts";
 import { hasTimedOut, type StepDeps } from "./deps.ts";
@@ -12,15 +12,15 @@ export async function runStatusCheck({ name, statusCheck: spec, abortWithStatusC
   const { clock, signal, progress, report, requests } = deps;
   assert(spec, "a validated step of type StatusCheck has a statusCheck");
   let status = initialStatus(clock.now());
-  const end_ms = durationEnd_ms(spec, status);
+  const endMs = durationEndMs(spec, status);
   let lastFailure: HttpCheckResult | undefined;
-  for (let at_ms = nextCheck_ms(spec, status); at_ms !== undefined; at_ms = nextCheck_ms(spec, status)) {
-    await sleep(clock, Math.max(0, Math.min(at_ms, end_ms) - clock.now()), signal);
+  for (let atMs = nextCheckMs(spec, status); atMs !== undefined; atMs = nextCheckMs(spec, status)) {
+    await sleep(clock, Math.max(0, Math.min(atMs, endMs) - clock.now()), signal);
     if (signal.aborted) break;
-    const started_ms = clock.now();
-    const result = at_ms < end_ms ? await checkHttp(spec, clock, requests) : undefined;
+    const startedMs = clock.now();
+    const result = atMs < endMs ? await checkHttp(spec, clock, requests) : undefined;
     if (result?.outcome === "Failure") lastFailure = result;
-    status = advance(spec, status, result && { outcome: result.outcome, started_ms }, clock.now());
+    status = advance(spec, status, result && { outcome: result.outcome, startedMs }, clock.now());
   }
   const isCompleted = isTrue(status, "Completed");
   if (!isCompleted && !hasTimedOut(signal)) return;

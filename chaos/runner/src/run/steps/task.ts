@@ -59,7 +59,7 @@ export async function runTask({ name, task, deadline, conditionalBranches = [] }
 /** Failed requests are retried, since an API server may be the target of a fault. */
 async function waitForTask(name: string, startMinutes: number, { requests, clock, signal }: StepDeps): Promise<TaskOutcome> {
   let lastSeen = "its pod was just created";
-  const startBy_ms = clock.monotonic() + startMinutes * 60_000;
+  const startByMs = clock.monotonic() + startMinutes * 60_000;
   for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
     try {
       const pod = await requests.api.get(Pods, name, { namespace: NAMESPACE });
@@ -68,7 +68,7 @@ async function waitForTask(name: string, startMinutes: number, { requests, clock
       if (exitCode !== undefined) return { state: "exited", exitCode };
       if (phase === "Failed") return { state: "lost", why: `its pod failed: ${message ?? reason ?? "no reason is given"}` };
       lastSeen = phase === "Running" ? "it was still running" : unreadyPod(pod);
-      if ((phase ?? "Pending") === "Pending" && clock.monotonic() > startBy_ms) {
+      if ((phase ?? "Pending") === "Pending" && clock.monotonic() > startByMs) {
         return { state: "lost", why: `its pod did not start within ${startMinutes} minutes: ${lastSeen}` };
       }
     } catch (error) {
@@ -81,11 +81,11 @@ async function waitForTask(name: string, startMinutes: number, { requests, clock
 
 async function readLog(pod: string, container: string, deps: StepDeps): Promise<{ stdout: string } | { error: string }> {
   const { requests, clock, signal } = deps;
-  for (const end_ms = clock.monotonic() + LOG_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+  for (const endMs = clock.monotonic() + LOG_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
     try {
       return { stdout: (await requests.readLog(NAMESPACE, pod, container)).trim() };
     } catch (error) {
-      if (signal.aborted || clock.monotonic() > end_ms) return { error: errorMessage(error) };
+      if (signal.aborted || clock.monotonic() > endMs) return { error: errorMessage(error) };
     }
   }
 }

@@ -45,7 +45,7 @@ test("affinity, source ranges and the health check port are those of the service
     healthCheckNodePort: 31000,
   };
   const [rule] = planLoadBalancers([service("172.30.0.200", spec)], nodes, pool, "172.30.0.254");
-  assert.deepEqual([rule!.affinity_ms, rule!.sources, rule!.healthPort], [60_000, ["10.0.0.0/8"], 31000]);
+  assert.deepEqual([rule!.affinityMs, rule!.sources, rule!.healthPort], [60_000, ["10.0.0.0/8"], 31000]);
 });
 
 test("endpoints see the host's address with externalTrafficPolicy: Local", () => {

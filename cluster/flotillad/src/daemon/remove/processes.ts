@@ -25,12 +25,12 @@ export const nodeNames = (layout: Layout): string[] => entriesIn(join(layout.sta
  * Kills the processes that `find` returns until none remain, since a process may fork before it is killed. @throws Error if one survives
  */
 export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<void> {
-  const deadline_ms = clock.monotonic() + EXIT_TIMEOUT_MS;
+  const deadlineMs = clock.monotonic() + EXIT_TIMEOUT_MS;
   const findOthers = () => find().filter((id) => id.pid !== process.pid && isAlive(id));
   for (let found = findOthers(); found.length > 0; found = findOthers()) {
     for (const id of found) signal(id, "SIGKILL");
     do {
-      if (clock.monotonic() > deadline_ms) throw new Error(`these processes can't be killed: ${found.map(({ pid }) => pid).join(", ")}`);
+      if (clock.monotonic() > deadlineMs) throw new Error(`these processes can't be killed: ${found.map(({ pid }) => pid).join(", ")}`);
       await sleep(clock, POLL_INTERVAL_MS);
       found = found.filter(isAlive);
     } while (found.length > 0);

@@ -15,7 +15,7 @@ const KUBELET_MIN_UPTIME_MS = 1500;
  * kubelets. If a component doesn't come back, the spec is rolled back.
  * @throws Error that names the component and the reason
  */
-export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec, steps: Steps, timeout_ms: number): Promise<void> {
+export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec, steps: Steps, timeoutMs: number): Promise<void> {
   const before = cluster.spec;
   const running = cluster.all().filter((node) => node.state === "running");
   const settings = new Map(running.map((node) => [node, node.kubeletSettings]));
@@ -29,7 +29,7 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
       const node = running.find((other) => other.name === name);
       if (!node) continue;
       touched.push(name);
-      await restartPods(cluster, clock, node, steps, timeout_ms);
+      await restartPods(cluster, clock, node, steps, timeoutMs);
     }
     const changed = running.filter((node) => settings.get(node) !== node.kubeletSettings);
     if (changed.length === 0) return;
@@ -52,7 +52,7 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
 }
 
 /** Writes a control plane node's manifests and waits until the changed components have restarted. */
-async function restartPods(cluster: Cluster, clock: Clock, node: NodeHandle, steps: Steps, timeout_ms: number): Promise<void> {
+async function restartPods(cluster: Cluster, clock: Clock, node: NodeHandle, steps: Steps, timeoutMs: number): Promise<void> {
   const pids = new Map((await node.components()).map(({ component, pid }) => [component, pid]));
   const checkAbort = cluster.watchFailures();
   const { written } = cluster.prepare(node.name, false);
@@ -65,7 +65,7 @@ async function restartPods(cluster: Cluster, clock: Clock, node: NodeHandle, ste
     return readyzOnNode(cluster.layout.forwardSocket, address, cluster.ca);
   };
   await steps.step("roll-out", `Restarting ${written.join(", ")} on ${node.name}`, () =>
-    pollUntil(clock, clock.monotonic() + timeout_ms, 200, attempt, checkAbort),
+    pollUntil(clock, clock.monotonic() + timeoutMs, 200, attempt, checkAbort),
   );
 }
 

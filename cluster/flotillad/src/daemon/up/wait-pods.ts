@@ -5,7 +5,7 @@ import { HOST_ACCESS_DENIED } from "@flotilla/cri/host-access.ts";
 import { pollUntil } from "./wait.ts";
 
 const POLL_INTERVAL_MS = 100;
-const NAMES_MAX = 5;
+const MAX_NAMES = 5;
 
 /** A pod whose containers may not restart has failed, and its controller replaces it. */
 const isPending = ({ metadata, status }: Pod): boolean =>
@@ -19,7 +19,7 @@ export async function waitForPods(
   deps: ReflectorDeps & { signal: AbortSignal; deniesHostAccess: boolean },
   uids: readonly string[],
   steps: Steps,
-  deadline_ms: number,
+  deadlineMs: number,
 ): Promise<void> {
   const awaited = new Set(uids);
   // Listing all pods for each poll would slow down their start.
@@ -47,10 +47,10 @@ export async function waitForPods(
         const pending = pods.lister.list().filter((pod) => awaited.has(pod.metadata.uid) && isPending(pod));
         const names = pending.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
         report(`Pods restarted: ${awaited.size - names.length} of ${awaited.size}`);
-        if (names.length > 0) throw new Error(`not Ready: ${names.slice(0, NAMES_MAX).join(", ")}${names.length > NAMES_MAX ? ", …" : ""}`);
+        if (names.length > 0) throw new Error(`not Ready: ${names.slice(0, MAX_NAMES).join(", ")}${names.length > MAX_NAMES ? ", …" : ""}`);
         return true;
       };
-      return pollUntil(deps.clock, deadline_ms, POLL_INTERVAL_MS, poll, async () => deps.signal.throwIfAborted());
+      return pollUntil(deps.clock, deadlineMs, POLL_INTERVAL_MS, poll, async () => deps.signal.throwIfAborted());
     });
   } finally {
     done.abort();

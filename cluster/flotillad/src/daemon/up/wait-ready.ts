@@ -27,15 +27,15 @@ function abortCheck(cluster: Cluster, signal: AbortSignal): () => Promise<void> 
 }
 
 /** Waits until a node that was just started is Ready. */
-export async function waitForNode(cluster: Cluster, clock: Clock, name: string, timeout_ms: number, signal: AbortSignal): Promise<void> {
+export async function waitForNode(cluster: Cluster, clock: Clock, name: string, timeoutMs: number, signal: AbortSignal): Promise<void> {
   const { spec, state, layout, ca } = cluster;
   // Without a running control plane node there is no API to query.
   if (controlPlanesOf(spec).every((node) => state.down.includes(node.name))) return;
-  const deadline_ms = clock.monotonic() + timeout_ms;
+  const deadlineMs = clock.monotonic() + timeoutMs;
   const checkAbort = abortCheck(cluster, signal);
   const { role, address } = nodesOf(spec).find((node) => node.name === name)!;
-  if (role === "control-plane") await pollUntil(clock, deadline_ms, 100, () => readyzOnNode(layout.forwardSocket, address, ca), checkAbort);
-  await nodesReady(cluster.apiClient(), clock, [name], deadline_ms, () => {}, checkAbort);
+  if (role === "control-plane") await pollUntil(clock, deadlineMs, 100, () => readyzOnNode(layout.forwardSocket, address, ca), checkAbort);
+  await nodesReady(cluster.apiClient(), clock, [name], deadlineMs, () => {}, checkAbort);
 }
 
 interface WaitDeps {
@@ -53,12 +53,12 @@ export async function waitUntilReady(
   cluster: Cluster,
   deps: WaitDeps,
   steps: Steps,
-  timeout_ms: number,
+  timeoutMs: number,
   toRemove: readonly string[] = [],
 ): Promise<void> {
   const { clock, install, signal } = deps;
   const { spec, layout, state } = cluster;
-  const deadline_ms = clock.monotonic() + timeout_ms;
+  const deadlineMs = clock.monotonic() + timeoutMs;
   const { ca } = cluster;
   const checkAbort = abortCheck(cluster, signal);
   const isDown = (name: string) => state.down.includes(name);
@@ -69,18 +69,18 @@ export async function waitUntilReady(
     );
   }
   await steps.step("api", `Waiting for the API on 127.0.0.1:${spec.apiPort}`, () =>
-    pollUntil(clock, deadline_ms, 100, () => readyz("127.0.0.1", spec.apiPort, ca), checkAbort),
+    pollUntil(clock, deadlineMs, 100, () => readyz("127.0.0.1", spec.apiPort, ca), checkAbort),
   );
   const client = cluster.apiClient();
   const what = spec.federation ? "Applying the federation's API types" : "Applying kube-proxy, DNS and runtime classes";
   const kept = await steps.step("addons", what, () =>
-    retryUnavailable(clock, deadline_ms, () => installAddons(client, clock, spec, layout, install), checkAbort),
+    retryUnavailable(clock, deadlineMs, () => installAddons(client, clock, spec, layout, install), checkAbort),
   );
   for (const message of kept) steps.info(message);
   if (kept.length > 0) steps.info(`To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`);
   for (const name of toRemove) {
     await steps.step("leave", `Draining and removing ${name}`, async () => {
-      if (!isDown(name)) await drain(client, clock, name, deadline_ms);
+      if (!isDown(name)) await drain(client, clock, name, deadlineMs);
       await removeNode(client, name);
       await cluster.remove(name);
       await removeNode(client, name); // its kubelet may have registered it again before exiting
@@ -88,14 +88,14 @@ export async function waitUntilReady(
   }
   const names = nodesOf(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
   await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
-    nodesReady(client, clock, names, deadline_ms, report, checkAbort),
+    nodesReady(client, clock, names, deadlineMs, report, checkAbort),
   );
   if (state.down.length > 0) {
     steps.info(
       `Not starting nodes that were stopped or killed manually: ${describeNodes(state.down)}; start with: flotilla start ${state.down[0]}`,
     );
   }
-  if (!(await retryUnavailable(clock, deadline_ms, () => hasDns(client), checkAbort))) return;
+  if (!(await retryUnavailable(clock, deadlineMs, () => hasDns(client), checkAbort))) return;
   const lookup = () => queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);
-  await steps.step("dns", "Waiting for cluster DNS", () => pollUntil(clock, deadline_ms, 100, lookup, checkAbort));
+  await steps.step("dns", "Waiting for cluster DNS", () => pollUntil(clock, deadlineMs, 100, lookup, checkAbort));
 }

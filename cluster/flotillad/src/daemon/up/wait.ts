@@ -21,8 +21,8 @@ export class StartupAbortedError extends Error {
 /** Polls `attempt` until it returns a value. @throws Error at the deadline, with the last attempt's error */
 export async function pollUntil<T>(
   clock: Clock,
-  deadline_ms: number,
-  interval_ms: number,
+  deadlineMs: number,
+  intervalMs: number,
   attempt: () => Promise<T | undefined>,
   /** Called before each attempt. It rejects to abort the wait. */
   checkAbort: () => Promise<void> = async () => {},
@@ -36,8 +36,8 @@ export async function pollUntil<T>(
     } catch (error) {
       why = (error as Error).message;
     }
-    if (clock.monotonic() >= deadline_ms) throw new Error(`timed out; last error: ${why}`);
-    await sleep(clock, interval_ms);
+    if (clock.monotonic() >= deadlineMs) throw new Error(`timed out; last error: ${why}`);
+    await sleep(clock, intervalMs);
   }
 }
 
@@ -47,7 +47,7 @@ export async function pollUntil<T>(
  */
 export async function retryUnavailable<T>(
   clock: Clock,
-  deadline_ms: number,
+  deadlineMs: number,
   send: () => Promise<T>,
   checkAbort?: () => Promise<void>,
 ): Promise<T> {
@@ -59,7 +59,7 @@ export async function retryUnavailable<T>(
       return { error };
     }
   };
-  const result = await pollUntil(clock, deadline_ms, 500, attempt, checkAbort);
+  const result = await pollUntil(clock, deadlineMs, 500, attempt, checkAbort);
   if ("error" in result) throw result.error;
   return result.value;
 }
@@ -92,7 +92,7 @@ export async function nodesReady(
   client: ApiClient,
   clock: Clock,
   names: readonly string[],
-  deadline_ms: number,
+  deadlineMs: number,
   report: (message: string) => void,
   checkAbort: () => Promise<void>,
 ): Promise<void> {
@@ -104,7 +104,7 @@ export async function nodesReady(
     report(`Nodes Ready: ${names.length - missing.length} of ${names.length}`);
     return missing.length === 0 ? true : undefined;
   };
-  await pollUntil(clock, deadline_ms, 150, poll, checkAbort).catch((error) => {
+  await pollUntil(clock, deadlineMs, 150, poll, checkAbort).catch((error) => {
     if (error instanceof ComponentFailedError || error instanceof StartupAbortedError) throw error;
     throw new Error(`${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``, {
       cause: error,

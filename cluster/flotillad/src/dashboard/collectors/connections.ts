@@ -15,11 +15,11 @@ const TIMEOUT_MS = 1500;
 
 /** Collects the rate of connections to each Service's endpoints from the nodes' kube-proxies, while the dashboard is open. */
 export function connections({ clock, live, log }: Sources): Collector<Cluster> {
-  let readings = new Map<string, { counts: EndpointCount[]; at_ms: number }>();
+  let readings = new Map<string, { counts: EndpointCount[]; atMs: number }>();
   return {
     name: "connections",
-    watched_ms: 3000,
-    idle_ms: undefined,
+    watchedMs: 3000,
+    idleMs: undefined,
     async poll(cluster) {
       const before = readings;
       const after: typeof readings = new Map();
@@ -29,10 +29,10 @@ export function connections({ clock, live, log }: Sources): Collector<Cluster> {
           const metrics = await withTimeout(clock, TIMEOUT_MS, (signal) =>
             getInside(cluster.layout.forwardSocket, target, "/metrics", signal),
           );
-          const reading = { counts: parseEndpointCounts(metrics), at_ms: clock.monotonic() };
+          const reading = { counts: parseEndpointCounts(metrics), atMs: clock.monotonic() };
           after.set(node, reading);
           const last = before.get(node);
-          return last ? ratesBetween(last.counts, reading.counts, reading.at_ms - last.at_ms) : [];
+          return last ? ratesBetween(last.counts, reading.counts, reading.atMs - last.atMs) : [];
         } catch (error) {
           log.debug("could not read kube-proxy's metrics", { node, error });
           return [];

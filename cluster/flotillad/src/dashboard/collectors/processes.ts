@@ -15,15 +15,15 @@ export function processes(sources: Sources): Collector<Cluster> {
   const { clock, live } = sources;
   const known = new Map<Key<"process">, ProcessEntry>();
   const recordNodes = nodeRecorder(sources);
-  let polled_ms = Number.NEGATIVE_INFINITY;
+  let polledMs = Number.NEGATIVE_INFINITY;
   return {
     name: "processes",
-    watched_ms: 80,
-    idle_ms: 2000,
+    watchedMs: 80,
+    idleMs: 2000,
     poll(cluster) {
       const existing = new Set<Key>();
       for (const node of cluster.all()) {
-        node.agent.watchFast(clock.monotonic() - polled_ms < FAST_POLL_MS);
+        node.agent.watchFast(clock.monotonic() - polledMs < FAST_POLL_MS);
         // Components that run in regular pods, such as kube-proxy, are shown as pods.
         for (const component of node.knownComponents().filter((each) => each.service || STATIC_PODS.has(each.component))) {
           const key: Key<"process"> = `process/${node.name}/${component.component}`;
@@ -31,7 +31,7 @@ export function processes(sources: Sources): Collector<Cluster> {
           known.set(key, record(sources, key, known.get(key), component));
         }
       }
-      polled_ms = clock.monotonic();
+      polledMs = clock.monotonic();
       for (const key of [...known.keys()].filter((each) => !existing.has(each))) {
         known.delete(key);
         live.delete(key);
@@ -43,7 +43,7 @@ export function processes(sources: Sources): Collector<Cluster> {
 
 /** Records a component's state, and reports whether it has exited or started since the last poll. It may have done both. */
 function record(
-  { clock, live, since_ms }: Sources,
+  { clock, live, sinceMs }: Sources,
   key: Key<"process">,
   before: ProcessEntry | undefined,
   now: NodeComponent,
@@ -60,7 +60,7 @@ function record(
       ? { pid: 0, ...before, state, restarts: now.restarts }
       : { state, pid: now.pid, startedAt: now.startedMs, restarts: now.restarts };
   if (!before || before.state !== state || before.restarts !== now.restarts || before.pid !== entry.pid) live.set(key, entry);
-  if (state !== "exited" && !isSame && now.startedMs >= since_ms) {
+  if (state !== "exited" && !isSame && now.startedMs >= sinceMs) {
     live.report({ type: "process-started", at: now.startedMs, process: key, pid: now.pid });
   }
   return entry;

@@ -15,8 +15,8 @@ export function requests({ live }: Sources): Collector<Cluster> {
   };
   return {
     name: "requests",
-    watched_ms: 100,
-    idle_ms: 2000,
+    watchedMs: 100,
+    idleMs: 2000,
     poll({ spec, layout }) {
       for (const { name } of controlPlanesOf(spec)) {
         const path = auditLogOf(spec.flags["kube-apiserver"], layout.node(name));

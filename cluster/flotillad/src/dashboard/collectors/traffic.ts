@@ -18,19 +18,19 @@ const METRICS_PATH = "/metrics?name[]=apiserver_request_total&name[]=apiserver_l
 /** Collects each API server's request rate. A scrape costs the server a few milliseconds, so it only runs while the dashboard is open. */
 export function traffic({ clock, live }: Sources): Collector<Cluster> {
   const servers = new Map<string, ApiServerReader>();
-  const before = new Map<string, RequestCounts & { at_ms: number }>();
+  const before = new Map<string, RequestCounts & { atMs: number }>();
   const runner = new PerTargetRunner();
 
   const scrape = async (cluster: Cluster, name: string) => {
     const key: Key<"traffic"> = `traffic/${name}`;
     try {
       const counts = requestCounts(parseCounters(await readerFor(cluster, name).read(METRICS_PATH)));
-      const at_ms = clock.monotonic();
+      const atMs = clock.monotonic();
       const last = before.get(name);
-      before.set(name, { ...counts, at_ms });
+      before.set(name, { ...counts, atMs });
       // Counters reset when the server restarts.
       if (!last || counts.reads < last.reads) return;
-      const rate = (what: "reads" | "writes" | "errors") => Math.round(((counts[what] - last[what]) * 1000) / (at_ms - last.at_ms));
+      const rate = (what: "reads" | "writes" | "errors") => Math.round(((counts[what] - last[what]) * 1000) / (atMs - last.atMs));
       live.set(key, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
     } catch {
       // On any error, the API server shows no traffic. Another collector reports that it is down.
@@ -57,8 +57,8 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
   };
   return {
     name: "traffic",
-    watched_ms: 1000,
-    idle_ms: undefined,
+    watchedMs: 1000,
+    idleMs: undefined,
     poll(cluster) {
       for (const { name } of controlPlanesOf(cluster.spec)) runner.run(name, () => scrape(cluster, name));
     },

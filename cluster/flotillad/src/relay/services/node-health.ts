@@ -5,7 +5,7 @@ import type { Clock, Timer } from "@flotilla/base";
 const PERIOD_MS = { stable: 5_000, suspicious: 1_000 };
 const TIMEOUT_MS = 1_000;
 /** A node is removed after this many consecutive failures, so that one slow response has no effect. */
-const FAILURES_MAX = 2;
+const MAX_FAILURES = 2;
 
 /** Returns the HTTP status code of an address (host:port). Rejects on timeout. */
 export type HealthCheck = (address: string) => Promise<number>;
@@ -38,7 +38,7 @@ export class NodeHealth {
   }
 
   isHealthy(address: string): boolean {
-    return (this.failures.get(address) ?? 0) < FAILURES_MAX;
+    return (this.failures.get(address) ?? 0) < MAX_FAILURES;
   }
 
   stop(): void {
@@ -47,7 +47,7 @@ export class NodeHealth {
   }
 
   private arm(): void {
-    const suspicious = [...this.failures.values()].some((count) => count > 0 && count < FAILURES_MAX);
+    const suspicious = [...this.failures.values()].some((count) => count > 0 && count < MAX_FAILURES);
     this.timer = this.clock.setTimeout(() => void this.check(), PERIOD_MS[suspicious ? "suspicious" : "stable"]);
   }
 

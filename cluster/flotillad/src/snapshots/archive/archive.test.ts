@@ -22,7 +22,7 @@ import { packArchive } from "./pack.ts";
 import { type UnpackJob, unpackArchive } from "./unpack.ts";
 
 const VOLUME = "nodes/cp1/var/lib/volumes/data";
-const LIMITS = { bytes_max: 64 * 2 ** 20, entries_max: 100, keys_bytes_max: 1000 };
+const LIMITS = { maxBytes: 64 * 2 ** 20, maxEntries: 100, maxKeysBytes: 1000 };
 
 function scratch(t: TestContext) {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-archive-"));
@@ -121,15 +121,15 @@ test("expansion is limited, also after the last entry", async (t) => {
   for (const tar of [await layerOf(...PARENTS, [`${VOLUME}/bomb`, zeros]), Buffer.concat([await layerOf(...PARENTS), zeros])]) {
     const { input, unpack } = scratch(t);
     writeFileSync(input, zstdCompressSync(tar));
-    await assert.rejects(unpack({ bytes_max: 2 ** 21 }), /needs more than/);
+    await assert.rejects(unpack({ maxBytes: 2 ** 21 }), /needs more than/);
   }
 });
 
 test("a truncated file is rejected", async (t) => {
   const whole = zstdCompressSync(await layerOf(...PARENTS, [`${VOLUME}/file`, "text"]));
-  for (const missing_bytes of [1, 60]) {
+  for (const missingBytes of [1, 60]) {
     const { input, unpack } = scratch(t);
-    writeFileSync(input, whole.subarray(0, -missing_bytes));
+    writeFileSync(input, whole.subarray(0, -missingBytes));
     await assert.rejects(unpack());
   }
 });

@@ -13,7 +13,7 @@ export const KEYS = "etcd.jsonl";
 export const MANIFEST = "manifest.jsonl";
 /** Describes a snapshot in a cluster's state directory. An archive doesn't have it. */
 export const SUMMARY = "snapshot.json";
-export const PATH_BYTES_MAX = 3072;
+export const MAX_PATH_BYTES = 3072;
 
 /** Whether an extended attribute belongs to the file. Others belong to the host, such as SELinux labels and overlayfs' redirects. */
 export const isPortableXattr = (name: string): boolean =>

@@ -6,7 +6,7 @@ import { readXattrs } from "@flotilla/linux/files.ts";
 import { locate, namesIn } from "@flotilla/oci/stack.ts";
 import { encodePath, readLink } from "@flotilla/process/raw-paths.ts";
 import { type Pack, pack } from "tar-stream";
-import { DESCRIPTION, isPortableXattr, KEYS, MANIFEST, PATH_BYTES_MAX, zoneOf } from "./format.ts";
+import { DESCRIPTION, isPortableXattr, KEYS, MANIFEST, MAX_PATH_BYTES, zoneOf } from "./format.ts";
 import { encodeHeader, type FileHeader } from "./headers.ts";
 import { checksumContents, checksumFile, formatManifest } from "./manifest.ts";
 
@@ -102,7 +102,7 @@ class Packer {
     const { path, source, stats } = entry;
     if (stats.isSocket()) return;
     if (stats.isCharacterDevice() || stats.isBlockDevice()) return void this.omitted.push(`the device file ${path}`);
-    if (encodePath(path).length > PATH_BYTES_MAX) throw new Error(`${path.slice(0, 200)}… is longer than ${PATH_BYTES_MAX} bytes`);
+    if (encodePath(path).length > MAX_PATH_BYTES) throw new Error(`${path.slice(0, 200)}… is longer than ${MAX_PATH_BYTES} bytes`);
 
     const header = this.readHeader(entry);
     const first = this.findFirstLink(entry);

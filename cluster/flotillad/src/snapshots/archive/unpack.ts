@@ -17,7 +17,7 @@ import { siBytes, unlessErrorCode } from "@flotilla/base";
 import { createFifo, setTimes, setXattr } from "@flotilla/linux/files.ts";
 import { encodePath } from "@flotilla/process/raw-paths.ts";
 import { extract } from "tar-stream";
-import { DESCRIPTION, isPortableXattr, KEYS, MANIFEST, PATH_BYTES_MAX, zoneOf } from "./format.ts";
+import { DESCRIPTION, isPortableXattr, KEYS, MANIFEST, MAX_PATH_BYTES, zoneOf } from "./format.ts";
 import { decodeHeader, type FileHeader } from "./headers.ts";
 
 export interface UnpackJob {
@@ -25,9 +25,9 @@ export interface UnpackJob {
   /** An empty directory that no other process writes to. */
   target: string;
   /** The limit for the decompressed archive. Each entry counts as a block of the disk, in addition to its data. */
-  bytes_max: number;
-  entries_max: number;
-  keys_bytes_max: number;
+  maxBytes: number;
+  maxEntries: number;
+  maxKeysBytes: number;
 }
 
 export interface UnpackResult {
@@ -35,11 +35,11 @@ export interface UnpackResult {
   nodeFiles: string[];
 }
 
-const DESCRIPTION_BYTES_MAX = 2 ** 20;
+const MAX_DESCRIPTION_BYTES = 2 ** 20;
 const BLOCK_BYTES = 4096;
 const CHUNK_BYTES = 2 ** 20;
 const MAX_MANIFEST_BYTES = 256 * 2 ** 20;
-const REPORTED_PATHS_MAX = 20;
+const MAX_REPORTED_PATHS = 20;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
 
 /**
@@ -75,7 +75,7 @@ class Unpacker {
   private readonly nodeFiles: string[] = [];
   /** The volume or image that is being unpacked, and its files other than directories. */
   private content = { root: "", files: new Set<string>() };
-  private size_bytes = 0;
+  private sizeBytes = 0;
   private entries = 0;
 
   constructor(job: UnpackJob) {
@@ -83,14 +83,14 @@ class Unpacker {
   }
 
   count(bytes: number): void {
-    this.size_bytes += bytes;
-    if (this.size_bytes > this.job.bytes_max)
-      throw new Error(`it needs more than the ${siBytes(this.job.bytes_max)} that the disk has room for`);
+    this.sizeBytes += bytes;
+    if (this.sizeBytes > this.job.maxBytes)
+      throw new Error(`it needs more than the ${siBytes(this.job.maxBytes)} that the disk has room for`);
   }
 
   async add(header: FileHeader, data: AsyncIterable<Buffer>): Promise<void> {
     const path = header.type === "directory" ? header.name.replace(/\/$/, "") : header.name;
-    if (++this.entries > this.job.entries_max) throw new Error(`it has more than ${this.job.entries_max} files`);
+    if (++this.entries > this.job.maxEntries) throw new Error(`it has more than ${this.job.maxEntries} files`);
     this.count(BLOCK_BYTES);
     const problem = this.problemOf(path, header);
     if (problem) throw new Error(`${JSON.stringify(path.slice(0, 200))} ${problem}`);
@@ -125,19 +125,19 @@ class Unpacker {
 
   private problemOf(path: string, { type, size, linkname, xattrs }: FileHeader): string | undefined {
     const isNormal = path.split("/").every((name) => name !== "" && name !== "." && name !== "..");
-    if (!isNormal || path.includes("\0") || encodePath(path).length > PATH_BYTES_MAX) return "is not a valid relative path";
+    if (!isNormal || path.includes("\0") || encodePath(path).length > MAX_PATH_BYTES) return "is not a valid relative path";
     if (path.includes("/") && !this.directories.has(dirname(path))) return "is not in a directory of the archive";
     if (type !== "file" && size > 0) return "has data, but is not a regular file";
     if (!xattrs.every(([name]) => isPortableXattr(name))) return "has an extended attribute that belongs to the host";
     switch (zoneOf(path)) {
       case "unknown": {
-        const bytes_max = new Map([
-          [DESCRIPTION, DESCRIPTION_BYTES_MAX],
+        const maxBytes = new Map([
+          [DESCRIPTION, MAX_DESCRIPTION_BYTES],
           [MANIFEST, MAX_MANIFEST_BYTES],
-          [KEYS, this.job.keys_bytes_max],
+          [KEYS, this.job.maxKeysBytes],
         ]).get(path);
-        if (bytes_max === undefined || type !== "file") return "doesn't belong in a snapshot";
-        return size > bytes_max ? `is larger than ${siBytes(bytes_max)}` : undefined;
+        if (maxBytes === undefined || type !== "file") return "doesn't belong in a snapshot";
+        return size > maxBytes ? `is larger than ${siBytes(maxBytes)}` : undefined;
       }
       case "parent":
       case "root":
@@ -154,7 +154,7 @@ class Unpacker {
   /** Of a directory and its entries, only the entries are listed. */
   private noteNodeFile(path: string): void {
     if (this.nodeFiles.at(-1) === dirname(path)) this.nodeFiles.pop();
-    if (this.nodeFiles.length < REPORTED_PATHS_MAX) this.nodeFiles.push(path);
+    if (this.nodeFiles.length < MAX_REPORTED_PATHS) this.nodeFiles.push(path);
   }
 }
 

@@ -25,7 +25,7 @@ export function startNodeController(context: CloudContext): Reconciler {
         // A merge patch replaces the whole list. A strategic one would keep old addresses of other types.
         await client.patch(Nodes, name, { type: "merge", body: { status: { addresses } } }, { subresource: "status" });
       }
-      return { requeueAfter_ms: config.nodeStatusUpdateFrequency_ms };
+      return { requeueAfterMs: config.nodeStatusUpdateFrequencyMs };
 
       async function initialize(fresh: Node, instance: Instance): Promise<Node> {
         const next = await client.patch(Nodes, name, { type: "merge", body: planInitialization(fresh, instance) });

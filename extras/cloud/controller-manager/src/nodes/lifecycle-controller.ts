@@ -16,7 +16,7 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
     reconcile: async (name) => {
       const node = nodes.lister.get(name);
       if (!node || node.metadata.deletionTimestamp) return undefined;
-      const requeue = { requeueAfter_ms: config.nodeMonitorPeriod_ms };
+      const requeue = { requeueAfterMs: config.nodeMonitorPeriodMs };
       if (!needsCheck(node)) return undefined;
       const action = planLifecycle(node, instanceOf(node, await cloud.list("instances")));
       if (action.kind === "delete") {

@@ -30,7 +30,7 @@ export function startRouteController(context: CloudContext): Reconciler {
         });
       }
       for (const node of withoutCondition(existing)) await report(node, failed.get(node.metadata.name));
-      return { requeueAfter_ms: config.routeReconciliationPeriod_ms };
+      return { requeueAfterMs: config.routeReconciliationPeriodMs };
     },
   });
 

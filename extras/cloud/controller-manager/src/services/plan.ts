@@ -29,7 +29,7 @@ export function balancerSpecOf(service: Service, nodes: readonly Node[]): LoadBa
     // With externalTrafficPolicy Local, only nodes with local endpoints pass this health check.
     healthPort: (isLocal && spec.healthCheckNodePort) || KUBE_PROXY_HEALTH_PORT,
     sourceRanges: sourceRangesOf(service),
-    affinity_s: spec.sessionAffinity === "ClientIP" ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800) : 0,
+    affinitySeconds: spec.sessionAffinity === "ClientIP" ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800) : 0,
     preserveClientIp: isLocal,
     ipFamilies: (spec.ipFamilies ?? ["IPv4"]) as LoadBalancerSpec["ipFamilies"],
     ...(spec.loadBalancerIP ? { address: spec.loadBalancerIP } : {}),

@@ -63,8 +63,8 @@ test("externalTrafficPolicy Local, source ranges and session affinity are applie
     }),
   );
   await c.run();
-  const { healthPort, preserveClientIp, sourceRanges, affinity_s } = c.balancer();
-  assert.deepEqual([healthPort, preserveClientIp, sourceRanges, affinity_s], [31000, true, ["10.0.0.0/8"], 10_800]);
+  const { healthPort, preserveClientIp, sourceRanges, affinitySeconds } = c.balancer();
+  assert.deepEqual([healthPort, preserveClientIp, sourceRanges, affinitySeconds], [31000, true, ["10.0.0.0/8"], 10_800]);
   c.stop.abort();
 });
 

@@ -19,8 +19,8 @@ export function startControllers(start: readonly CloudController["start"][], con
     one({ ...deps, cloud, informers, recorder, config: { ...defaultConfig, ...config }, signal: stop.signal }).start(stop.signal);
   }
   informers.start(stop.signal);
-  const run = async (delta_ms = 50) => {
-    for (let i = 0; i < 10; i++) await clock.advanceAsync(delta_ms / 10);
+  const run = async (deltaMs = 50) => {
+    for (let i = 0; i < 10; i++) await clock.advanceAsync(deltaMs / 10);
   };
   const events = () => api.all(Events).map(({ reason, message }) => `${reason}: ${message}`);
   return { clock, api, cloud, run, stop, events };

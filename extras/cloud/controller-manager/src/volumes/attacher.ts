@@ -58,7 +58,7 @@ class DiskAttacher {
     await this.setStatus(attachment, { attached: true, attachError: null, attachmentMetadata: { instance } });
   }
 
-  async detach(attachment: Stored<VolumeAttachment>, disk: string): Promise<{ requeueAfter_ms: number } | undefined> {
+  async detach(attachment: Stored<VolumeAttachment>, disk: string): Promise<{ requeueAfterMs: number } | undefined> {
     const finalizers = attachment.metadata.finalizers ?? [];
     if (!finalizers.includes(FINALIZER)) return undefined;
     try {
@@ -70,7 +70,7 @@ class DiskAttacher {
         const message = `the volume ${disk} is still ${after.state} from ${after.instance}`;
         const isKnown = attachment.status?.detachError?.message === message;
         if (!isKnown) await this.setStatus(attachment, { detachError: this.volumeError(new Error(message)) });
-        return { requeueAfter_ms: DETACH_POLL_INTERVAL_MS };
+        return { requeueAfterMs: DETACH_POLL_INTERVAL_MS };
       }
     } catch (error) {
       await this.setStatus(attachment, { detachError: this.volumeError(error) });

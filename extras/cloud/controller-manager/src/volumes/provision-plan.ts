@@ -18,7 +18,7 @@ const ZONE = "topology.kubernetes.io/zone";
 
 export type Provision =
   /** The claim needs another provisioner, or isn't ready for provisioning. */
-  { kind: "none" } | { kind: "refuse"; why: string } | { kind: "create"; name: string; size_bytes: number; zone: string | undefined };
+  { kind: "none" } | { kind: "refuse"; why: string } | { kind: "create"; name: string; sizeBytes: number; zone: string | undefined };
 
 /** Decides which disk a claim needs. Without a selected node, the cloud chooses the zone. */
 export function planProvision(claim: PersistentVolumeClaim, storageClass: StorageClass | undefined, node: Node | undefined): Provision {
@@ -33,8 +33,8 @@ export function planProvision(claim: PersistentVolumeClaim, storageClass: Storag
   if (shared) return rejectRequest(`${shared} is not supported: a disk is attached to one instance at a time`);
   const selected = metadata.annotations?.[SELECTED_NODE];
   if (selected && !node) return rejectRequest(`node "${selected}" not found`);
-  const size_bytes = quantityValue(storageRequest(claim));
-  return { kind: "create", name: `pvc-${metadata.uid}`, size_bytes, zone: node?.metadata.labels?.[ZONE] };
+  const sizeBytes = quantityValue(storageRequest(claim));
+  return { kind: "create", name: `pvc-${metadata.uid}`, sizeBytes, zone: node?.metadata.labels?.[ZONE] };
 }
 
 /** Builds the PV for a claim's disk, with node affinity to the disk's zone. */
@@ -43,7 +43,7 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
   return {
     metadata: { name: disk.name, annotations: { [PROVISIONED_BY]: DISK_DRIVER }, finalizers: [FINALIZER] },
     spec: {
-      capacity: { storage: `${disk.size_bytes / 2 ** 30}Gi` },
+      capacity: { storage: `${disk.sizeBytes / 2 ** 30}Gi` },
       accessModes: claim.spec?.accessModes,
       storageClassName: storageClassOf(claim),
       persistentVolumeReclaimPolicy: storageClass.reclaimPolicy ?? "Delete",

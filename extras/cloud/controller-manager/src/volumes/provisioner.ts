@@ -39,8 +39,8 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
       if (step.kind === "refuse") return failed(step.why);
       recorder.event(claim, "Normal", "Provisioning", `External provisioner is provisioning volume for claim "${key}"`);
       try {
-        const { size_bytes, zone } = step;
-        const disk = await cloud.create("volumes", { name: step.name, size_bytes, ...(zone ? { zone } : {}) });
+        const { sizeBytes, zone } = step;
+        const disk = await cloud.create("volumes", { name: step.name, sizeBytes, ...(zone ? { zone } : {}) });
         await client.create(PersistentVolumes, volumeFor(claim, storageClass, disk)).catch((error) => {
           if (!isAlreadyExists(error)) throw error;
         });

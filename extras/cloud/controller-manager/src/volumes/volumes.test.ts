@@ -41,7 +41,7 @@ test("a claim gets a disk in its node's zone, which is deleted once the volume i
   c.api.seed(PersistentVolumeClaims, claim());
   await c.run();
   const [disk] = c.cloud.objects.volumes;
-  assert.deepEqual([disk.name, disk.size_bytes, disk.zone], ["pvc-u1", 3 * 2 ** 30, "eu-1b"]);
+  assert.deepEqual([disk.name, disk.sizeBytes, disk.zone], ["pvc-u1", 3 * 2 ** 30, "eu-1b"]);
   const { spec } = c.volume()!;
   assert.deepEqual([spec!.capacity, spec!.csi], [{ storage: "3Gi" }, { driver: DISK_DRIVER, volumeHandle: disk.id }]);
   assert.deepEqual(spec!.nodeAffinity!.required!.nodeSelectorTerms[0]!.matchExpressions![0]!.values, ["eu-1b"]);

@@ -38,16 +38,16 @@ export function startClusterController(context: FederationContext): Reconciler {
   const observe = async (cluster: Stored<Cluster>): Promise<Result> => {
     const name = cluster.metadata.name;
     const { member, health } = await check(members, cluster);
-    const now_ms = clock.monotonic();
-    const streak = withHealthResult(streaks.get(name), health, now_ms);
+    const nowMs = clock.monotonic();
+    const streak = withHealthResult(streaks.get(name), health, nowMs);
     streaks.set(name, streak);
-    const ready = readyCondition(findCondition(cluster.status?.conditions, "Ready"), health, streak, now_ms, config);
+    const ready = readyCondition(findCondition(cluster.status?.conditions, "Ready"), health, streak, nowMs, config);
     const observed = member && health.kind === "ready" ? await collectInventory(member).catch(tolerateOutage) : undefined;
     const conditions = replaceCondition(cluster.status?.conditions, ready, clock.now());
     const status: ClusterStatus = { ...cluster.status, ...observed, conditions };
     const stored = jsonEqual(cluster.status, status) ? cluster : await client.updateStatus(Clusters, { ...cluster, status });
     await taint(stored);
-    return { requeueAfter_ms: config.clusterStatusUpdateFrequency_ms };
+    return { requeueAfterMs: config.clusterStatusUpdateFrequencyMs };
   };
 
   const controller = new Reconciler(context, {

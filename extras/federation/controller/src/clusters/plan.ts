@@ -23,11 +23,11 @@ export type Health = { kind: "ready" } | { kind: "not-ready"; why: string } | { 
 /** The latest health check outcome, and since when it has been unchanged, on the monotonic clock. */
 export interface Streak {
   isReady: boolean;
-  since_ms: number;
+  sinceMs: number;
 }
 
-export const withHealthResult = (streak: Streak | undefined, { kind }: Health, now_ms: number): Streak =>
-  streak?.isReady === (kind === "ready") ? streak : { isReady: kind === "ready", since_ms: now_ms };
+export const withHealthResult = (streak: Streak | undefined, { kind }: Health, nowMs: number): Streak =>
+  streak?.isReady === (kind === "ready") ? streak : { isReady: kind === "ready", sinceMs: nowMs };
 
 /**
  * Returns the Ready condition. It only changes after the failure or success threshold, so that a short outage causes no failover. The first
@@ -37,12 +37,12 @@ export function readyCondition(
   before: Condition | undefined,
   health: Health,
   streak: Streak,
-  now_ms: number,
+  nowMs: number,
   config: FederationConfig,
 ): Omit<Condition, "lastTransitionTime"> {
-  const limit_ms = streak.isReady ? config.clusterSuccessThreshold_ms : config.clusterFailureThreshold_ms;
+  const limitMs = streak.isReady ? config.clusterSuccessThresholdMs : config.clusterFailureThresholdMs;
   const isChange = before !== undefined && (before.status === "True") !== streak.isReady;
-  if (isChange && now_ms - streak.since_ms < limit_ms) return before;
+  if (isChange && nowMs - streak.sinceMs < limitMs) return before;
   const [status, reason, message] = {
     ready: ["True", "ClusterReady", "cluster is healthy and ready to accept workloads"],
     "not-ready": ["False", "ClusterNotReady", "cluster is reachable but health endpoint responded without ok"],
@@ -84,7 +84,7 @@ const NOT_READY = "cluster.karmada.io/not-ready";
 type Taints = NonNullable<Cluster["spec"]["taints"]>;
 
 /** Returns a cluster's desired taints: NoSchedule while it isn't ready, plus those from ClusterTaintPolicies. */
-export function taintsOf(cluster: Stored<Cluster>, policies: readonly ClusterTaintPolicy[], now_ms: number): Taints {
+export function taintsOf(cluster: Stored<Cluster>, policies: readonly ClusterTaintPolicy[], nowMs: number): Taints {
   const { conditions = [] } = cluster.status ?? {};
   let taints: Taints = cluster.spec.taints ?? [];
   const has = (key: string, effect: string) => taints.some((taint) => taint.key === key && taint.effect === effect);
@@ -93,7 +93,7 @@ export function taintsOf(cluster: Stored<Cluster>, policies: readonly ClusterTai
   };
   const add = (taint: { key: string; value?: string; effect: string }) => {
     // As on nodes, only evictions need to know when a taint was added.
-    const since = taint.effect === "NoExecute" ? { timeAdded: rfc3339(now_ms) } : {};
+    const since = taint.effect === "NoExecute" ? { timeAdded: rfc3339(nowMs) } : {};
     if (!has(taint.key, taint.effect)) taints = [...taints, { ...taint, ...since }];
   };
   if (isConditionTrue(conditions, "Ready")) remove(NOT_READY, "NoSchedule");

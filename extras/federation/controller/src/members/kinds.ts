@@ -10,7 +10,7 @@ export class Kinds {
   private readonly clock: Clock;
   private readonly access: Pick<ApiAccess, "kinds">;
   private known: ResourceType<KubeObject>[] = [];
-  private refreshed_ms = -Infinity;
+  private refreshedMs = -Infinity;
 
   constructor(clock: Clock, access: Pick<ApiAccess, "kinds">) {
     this.clock = clock;
@@ -21,14 +21,14 @@ export class Kinds {
   async find({ apiVersion, kind }: { apiVersion?: string; kind?: string }): Promise<ResourceType<KubeObject> | undefined> {
     const lookUp = () => this.known.find((type) => type.kind === kind && apiVersionOf(type) === apiVersion);
     const found = lookUp();
-    if (found || this.clock.monotonic() - this.refreshed_ms < DISCOVERY_TTL_MS) return found;
+    if (found || this.clock.monotonic() - this.refreshedMs < DISCOVERY_TTL_MS) return found;
     await this.refresh();
     return lookUp();
   }
 
   async refresh(): Promise<readonly ResourceType<KubeObject>[]> {
     this.known = await this.access.kinds();
-    this.refreshed_ms = this.clock.monotonic();
+    this.refreshedMs = this.clock.monotonic();
     return this.known;
   }
 }

@@ -48,7 +48,7 @@ export interface BindingPlan {
   /** The status that it should have once this spec is stored, except for `schedulerObservedGeneration`. */
   status: Status;
   /** When to requeue even if nothing changes, as a Unix time in ms. */
-  next_ms: number;
+  nextMs: number;
 }
 
 export interface BindingInput {
@@ -57,17 +57,17 @@ export interface BindingInput {
   policy: Stored<PropagationPolicy> | undefined;
   binding: ResourceBinding | undefined;
   clusters: readonly Stored<Cluster>[];
-  now_ms: number;
+  nowMs: number;
 }
 
 /** Schedules an object to clusters. Pure. */
-export function planBinding({ object, policy, binding, clusters, now_ms }: BindingInput): BindingPlan {
+export function planBinding({ object, policy, binding, clusters, nowMs }: BindingInput): BindingPlan {
   const desired = desiredSpec(object, policy, binding?.spec);
   const active = new Set(clusters.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ metadata }) => metadata.name));
   const known = (desired.clusters ?? []).filter(({ name }) => active.has(name));
-  const evicted = withEvictions({ ...desired, ...(desired.clusters ? { clusters: known } : {}) }, clusters, now_ms);
+  const evicted = withEvictions({ ...desired, ...(desired.clusters ? { clusters: known } : {}) }, clusters, nowMs);
   const isCurrent = binding?.status?.schedulerObservedGeneration === binding?.metadata.generation;
-  const pruned = withoutDoneTasks(evicted.spec, binding?.status?.aggregatedStatus ?? [], isCurrent, now_ms);
+  const pruned = withoutDoneTasks(evicted.spec, binding?.status?.aggregatedStatus ?? [], isCurrent, nowMs);
   const { spec } = pruned;
   const placement = JSON.stringify(spec.placement ?? {});
   const isTriggered = (spec.rescheduleTriggeredAt ?? "") > (binding?.status?.lastScheduledTime ?? "");
@@ -82,8 +82,8 @@ export function planBinding({ object, policy, binding, clusters, now_ms }: Bindi
       metadata: { ...binding?.metadata, name: bindingName(desired.resource), ...(namespace ? { namespace } : {}), annotations },
       spec: { ...spec, clusters: targets },
     },
-    status: statusOf(binding?.status, decision, isTriggered || !jsonEqual(targets, binding?.spec.clusters), now_ms),
-    next_ms: Math.min(evicted.next_ms, pruned.next_ms),
+    status: statusOf(binding?.status, decision, isTriggered || !jsonEqual(targets, binding?.spec.clusters), nowMs),
+    nextMs: Math.min(evicted.nextMs, pruned.nextMs),
   };
 }
 
@@ -94,17 +94,17 @@ function mustSchedule(spec: Spec, binding: ResourceBinding | undefined, clusters
   return placed !== spec.replicas || !targetsAreFeasible(spec, clusters);
 }
 
-function statusOf(before: Status = {}, decision: Decision, hasChanged: boolean, now_ms: number): Status {
+function statusOf(before: Status = {}, decision: Decision, hasChanged: boolean, nowMs: number): Status {
   const [status, reason, message] =
     decision.kind === "scheduled"
       ? ["True", "Success", "Binding has been scheduled successfully."]
       : ["False", decision.kind === "no-fit" ? "NoClusterFit" : "Unschedulable", decision.message];
   const old = findCondition(before.conditions, "Scheduled");
-  const condition = { type: "Scheduled", status, reason, message, lastTransitionTime: transitionTime(old, status, now_ms) };
+  const condition = { type: "Scheduled", status, reason, message, lastTransitionTime: transitionTime(old, status, nowMs) };
   const isNew = decision.kind === "scheduled" && (hasChanged || !before.lastScheduledTime);
   return {
     ...before,
     conditions: [...(before.conditions ?? []).filter(({ type }) => type !== "Scheduled"), condition],
-    ...(isNew ? { lastScheduledTime: rfc3339(now_ms) } : {}),
+    ...(isNew ? { lastScheduledTime: rfc3339(nowMs) } : {}),
   };
 }

@@ -32,7 +32,7 @@ export function startPlacementController(context: FederationContext): Reconciler
     reconcile: async (key): Promise<Result> => {
       const { ref, meta } = parseKey(key);
       // A key without a name stands for a kind, whose CRD may be installed later.
-      if (!meta.name) return (await templates.watch(ref)) ? undefined : { requeueAfter_ms: MISSING_KIND_MS };
+      if (!meta.name) return (await templates.watch(ref)) ? undefined : { requeueAfterMs: MISSING_KIND_MS };
       if (meta.namespace && isReserved(meta.namespace)) return undefined;
       const object = await templates.findByKey(key);
       const binding = bindings.get(bindingName({ ...ref, ...meta }), meta.namespace);
@@ -46,9 +46,9 @@ export function startPlacementController(context: FederationContext): Reconciler
         policyOf(binding),
       );
       if (!policy && !binding) return undefined;
-      const plan = planBinding({ object, policy, binding, clusters: clusters.lister.list(), now_ms: clock.now() });
+      const plan = planBinding({ object, policy, binding, clusters: clusters.lister.list(), nowMs: clock.now() });
       await write(context, binding, plan.binding, plan.status);
-      return plan.next_ms === Infinity ? undefined : { requeueAfter_ms: plan.next_ms - clock.now() };
+      return plan.nextMs === Infinity ? undefined : { requeueAfterMs: plan.nextMs - clock.now() };
     },
   });
   addEventHandlers(context, controller, policies, clusters, bindings);

@@ -27,22 +27,22 @@ export function evictionTime({ spec }: Cluster, placement: Spec["placement"]): n
  * Moves clusters whose toleration has expired from the targets to graceful eviction tasks, which keep the object there until it runs
  * elsewhere.
  */
-export function withEvictions(spec: Spec, clusters: readonly Cluster[], now_ms: number): { spec: Spec; next_ms: number } {
+export function withEvictions(spec: Spec, clusters: readonly Cluster[], nowMs: number): { spec: Spec; nextMs: number } {
   const targets = spec.clusters ?? [];
   const due = targets.map((target) => {
     const cluster = clusters.find(({ metadata }) => metadata.name === target.name);
-    return { target, at_ms: cluster ? evictionTime(cluster, spec.placement) : Infinity };
+    return { target, atMs: cluster ? evictionTime(cluster, spec.placement) : Infinity };
   });
-  const evicted = due.filter(({ at_ms }) => at_ms <= now_ms).map(({ target }) => target.name);
-  const next_ms = Math.min(Infinity, ...due.filter(({ at_ms }) => at_ms > now_ms).map(({ at_ms }) => at_ms));
-  if (evicted.length === 0) return { spec, next_ms };
+  const evicted = due.filter(({ atMs }) => atMs <= nowMs).map(({ target }) => target.name);
+  const nextMs = Math.min(Infinity, ...due.filter(({ atMs }) => atMs > nowMs).map(({ atMs }) => atMs));
+  if (evicted.length === 0) return { spec, nextMs };
   const tasks = evicted.map(
     (fromCluster): EvictionTask => ({
       fromCluster,
       purgeMode: spec.failover?.cluster?.purgeMode ?? "Gracefully",
       reason: "TaintUntolerated",
       producer: "TaintManager",
-      creationTimestamp: rfc3339(now_ms),
+      creationTimestamp: rfc3339(nowMs),
     }),
   );
   return {
@@ -51,7 +51,7 @@ export function withEvictions(spec: Spec, clusters: readonly Cluster[], now_ms: 
       clusters: targets.filter(({ name }) => !evicted.includes(name)),
       gracefulEvictionTasks: [...(spec.gracefulEvictionTasks ?? []), ...tasks],
     },
-    next_ms,
+    nextMs,
   };
 }
 
@@ -60,10 +60,10 @@ export function withoutDoneTasks(
   spec: Spec,
   observed: readonly AggregatedStatusItem[],
   isScheduled: boolean,
-  now_ms: number,
-): { spec: Spec; next_ms: number } {
+  nowMs: number,
+): { spec: Spec; nextMs: number } {
   const tasks = spec.gracefulEvictionTasks ?? [];
-  if (tasks.length === 0) return { spec, next_ms: Infinity };
+  if (tasks.length === 0) return { spec, nextMs: Infinity };
   const targets = spec.clusters ?? [];
   const isHealthy = targets.every(({ name, replicas }) => {
     const item = observed.find(({ clusterName }) => clusterName === name);
@@ -72,10 +72,10 @@ export function withoutDoneTasks(
     return item?.health === "Healthy" && (replicas === undefined || running === undefined || running === replicas);
   });
   const deadlineOf = ({ creationTimestamp }: EvictionTask) => Date.parse(creationTimestamp) + EVICTION_TIMEOUT_MS;
-  const left = tasks.filter((task) => !(isScheduled && isHealthy && targets.length > 0) && deadlineOf(task) > now_ms);
+  const left = tasks.filter((task) => !(isScheduled && isHealthy && targets.length > 0) && deadlineOf(task) > nowMs);
   const { gracefulEvictionTasks: _, ...rest } = spec;
   return {
     spec: left.length > 0 ? { ...rest, gracefulEvictionTasks: left } : rest,
-    next_ms: Math.min(Infinity, ...left.map(deadlineOf)),
+    nextMs: Math.min(Infinity, ...left.map(deadlineOf)),
   };
 }

@@ -84,7 +84,7 @@ export function startServiceExportController(context: FederationContext): Reconc
           .filter(({ name }) => isReady(name))
           .map((member) => syncMember(context, member, name, namespace, plan, unsynced.length > 0)),
       );
-      return outcomes.includes("retry") ? { requeueAfter_ms: RETRY_MS } : undefined;
+      return outcomes.includes("retry") ? { requeueAfterMs: RETRY_MS } : undefined;
     },
   });
   members.onJoin(({ name }) => controller.queue.add(name));

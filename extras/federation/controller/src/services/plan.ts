@@ -54,7 +54,7 @@ export interface ServicePlan {
  * Merges the same-named Services of all exporting clusters. The ports are the union; if two with the same name conflict, the older export
  * wins. Pure.
  */
-export function planService(name: string, namespace: string, sources: readonly ServiceSource[], now_ms: number): ServicePlan {
+export function planService(name: string, namespace: string, sources: readonly ServiceSource[], nowMs: number): ServicePlan {
   const age = ({ metadata }: ServiceExport) => metadata.creationTimestamp ?? "";
   const ordered = [...sources].sort((a, b) => (age(a.export) + a.cluster < age(b.export) + b.cluster ? -1 : 1));
   const ports: Port[] = [];
@@ -85,7 +85,7 @@ export function planService(name: string, namespace: string, sources: readonly S
     const before = source.export.status?.conditions;
     conditions.set(
       source.cluster,
-      next.reduce<Condition[]>((list, condition) => replaceCondition(list, condition, now_ms), before ?? []),
+      next.reduce<Condition[]>((list, condition) => replaceCondition(list, condition, nowMs), before ?? []),
     );
   }
   if (valid.length === 0) return { conditions };

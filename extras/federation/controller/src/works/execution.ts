@@ -47,9 +47,9 @@ export function startExecutionController(context: FederationContext): Reconciler
       try {
         const isApplied = await executor.apply(work, member, (key) => controller.queue.add(key));
         // The server may accept it later, for example once quota is available.
-        return isApplied ? undefined : { requeueAfter_ms: RETRY_MS };
+        return isApplied ? undefined : { requeueAfterMs: RETRY_MS };
       } catch (error) {
-        if (isApiError(error, "ServiceUnavailable")) return { requeueAfter_ms: RETRY_MS };
+        if (isApiError(error, "ServiceUnavailable")) return { requeueAfterMs: RETRY_MS };
         throw error;
       }
     },
@@ -168,15 +168,15 @@ class Executor {
     work: Work,
     member: Member | undefined,
     { isReady, isTerminating }: { isReady: boolean; isTerminating: boolean },
-  ): Promise<{ requeueAfter_ms: number } | undefined> {
+  ): Promise<{ requeueAfterMs: number } | undefined> {
     const { name = "", namespace = "", finalizers = [] } = work.metadata;
     if (!finalizers.includes(WORK_FINALIZER)) return undefined;
     if (isReady || !isTerminating) {
-      if (!member) return { requeueAfter_ms: RETRY_MS };
+      if (!member) return { requeueAfterMs: RETRY_MS };
       try {
         for (const manifest of work.spec.workload.manifests) await removeFrom(member, manifest, objectKey(work.metadata), isTerminating);
       } catch (error) {
-        if (isApiError(error, "ServiceUnavailable")) return { requeueAfter_ms: RETRY_MS };
+        if (isApiError(error, "ServiceUnavailable")) return { requeueAfterMs: RETRY_MS };
         throw error;
       }
     }

@@ -12,13 +12,13 @@ export class OverrideError extends Error {
 }
 
 /** The approximate number of characters that the overrides of one object may process. */
-const COST_MAX = 5_000_000;
+const MAX_COST = 5_000_000;
 /** What it costs to visit one container. */
 const CONTAINER_COST = 20;
 
 /** Bounds the work of overrides, which can otherwise grow with the product of the policy's size and the object's. */
 class Budget {
-  private left = COST_MAX;
+  private left = MAX_COST;
 
   spend(cost: number): void {
     this.left -= cost;

@@ -29,7 +29,7 @@ export function aggregated(works: readonly Work[]): AggregatedStatusItem[] {
 }
 
 /** Returns a binding's status with the aggregated status and the FullyApplied condition. */
-export function withAggregated({ spec, status = {} }: ResourceBinding, works: readonly Work[], now_ms: number): Status {
+export function withAggregated({ spec, status = {} }: ResourceBinding, works: readonly Work[], nowMs: number): Status {
   const items = aggregated(works);
   const isApplied = (name: string) => items.some(({ clusterName, applied }) => clusterName === name && applied);
   const targets = spec.clusters ?? [];
@@ -39,7 +39,7 @@ export function withAggregated({ spec, status = {} }: ResourceBinding, works: re
       : { status: "False", reason: "FullyAppliedFailed", message: "Failed to apply all works, see status.aggregatedStatus for details" };
   return {
     ...status,
-    conditions: replaceCondition(status.conditions, { type: "FullyApplied", ...condition }, now_ms),
+    conditions: replaceCondition(status.conditions, { type: "FullyApplied", ...condition }, nowMs),
     ...(items.length > 0 || status.aggregatedStatus ? { aggregatedStatus: items } : {}),
   };
 }

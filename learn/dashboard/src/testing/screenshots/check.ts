@@ -30,7 +30,7 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
   const expected = PNG.sync.read(readFileSync(file));
   const actualFile = join(MISMATCH_DIR, `${name}.png`);
   const difference = join(MISMATCH_DIR, `${name}-difference.png`);
-  const deadline_ms = performance.now() + WAIT_MS;
+  const deadlineMs = performance.now() + WAIT_MS;
   let taken: Buffer;
   let differs: number;
   do {
@@ -41,7 +41,7 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
       return;
     }
     await delay(POLL_INTERVAL_MS); // leave CPU time for the page to finish
-  } while (performance.now() < deadline_ms);
+  } while (performance.now() < deadlineMs);
   mkdirSync(MISMATCH_DIR, { recursive: true });
   writeFileSync(actualFile, taken);
   writeFileSync(difference, differenceBetween(expected, PNG.sync.read(taken)));

@@ -30,12 +30,12 @@ const at = (x: number, y: number): Color => {
 };
 
 test("letters and edges may be drawn a little differently, and a pixel away", () => {
-  for (const shift_px of [0, 1, -1, image.width, -image.width]) {
+  for (const shiftPx of [0, 1, -1, image.width, -image.width]) {
     const moved = new PNG({ width: image.width, height: image.height });
     moved.data.set(image.data);
-    image.data.copy(moved.data, Math.max(0, shift_px) * 4, Math.max(0, -shift_px) * 4);
+    image.data.copy(moved.data, Math.max(0, shiftPx) * 4, Math.max(0, -shiftPx) * 4);
     const difference = differenceOf(image, moved);
-    assert.ok(difference <= LIMIT, `${difference} if shifted by ${shift_px}`);
+    assert.ok(difference <= LIMIT, `${difference} if shifted by ${shiftPx}`);
   }
 });
 

@@ -57,14 +57,14 @@ async function drainNode(call: DrainCall, node: ResourceInfo): Promise<void> {
   if (warnings.length > 0) printErr(`Warning: ${warnings.join("; ")}\n`);
   if (flags["dry-run"] === "client")
     return pods.forEach(({ metadata }) => void print(`evicting pod ${metadata.namespace}/${metadata.name} (dry run)\n`));
-  const remaining_ms = deadline(call.env, flags.timeout);
-  const results = await Promise.allSettled(pods.map((pod) => remove(call, pod, remaining_ms)));
+  const remainingMs = deadline(call.env, flags.timeout);
+  const results = await Promise.allSettled(pods.map((pod) => remove(call, pod, remainingMs)));
   const failed = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
   if (failed.length > 0) throw new AggregateCommandError(failed);
 }
 
 /** Evicts a pod, retrying while a PodDisruptionBudget blocks it, and waits until it is deleted. */
-async function remove(call: DrainCall, pod: Pod, remaining_ms: () => number): Promise<void> {
+async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Promise<void> {
   const { flags, server, env, print, printErr } = call;
   const { name, namespace, uid } = pod.metadata;
   const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
@@ -78,7 +78,7 @@ async function remove(call: DrainCall, pod: Pod, remaining_ms: () => number): Pr
   const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace }, deleteOptions };
   for (;;) {
     if (evicts) print(`evicting pod ${namespace}/${name}${dry ? " (server dry run)" : ""}\n`);
-    if (remaining_ms() <= 0) throw new CommandError(`error when evicting ${id}: global timeout reached: ${flags.timeout / 1000}s`);
+    if (remainingMs() <= 0) throw new CommandError(`error when evicting ${id}: global timeout reached: ${flags.timeout / 1000}s`);
     try {
       if (evicts) await server.request(`${path}/eviction`, { method: "POST", body: eviction });
       else await server.request(path, { method: "DELETE", body: { apiVersion: "v1", kind: "DeleteOptions", ...deleteOptions } });
@@ -97,7 +97,7 @@ async function remove(call: DrainCall, pod: Pod, remaining_ms: () => number): Pr
     return now?.metadata.uid !== uid;
   };
   while (!(await isDeleted())) {
-    if (remaining_ms() <= 0)
+    if (remainingMs() <= 0)
       throw new CommandError(
         `error when waiting for pod ${JSON.stringify(name)} in namespace ${JSON.stringify(namespace)} to terminate: global timeout reached: ${flags.timeout / 1000}s`,
       );

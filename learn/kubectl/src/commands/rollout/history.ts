@@ -40,8 +40,8 @@ export const history = command({
 });
 
 /** Upstream doesn't align this description, so its cells are separated by tabs. */
-function templateText({ template }: Revision, now_ms: number): string {
-  const out = new Description(now_ms);
+function templateText({ template }: Revision, nowMs: number): string {
+  const out = new Description(nowMs);
   describePodTemplate(out, template);
   return out.raw;
 }

@@ -10,7 +10,7 @@ import { type Command, type ErrorNode, type Node, type Operand, type Pipe, textO
 import { NAME, type Template } from "./parse.ts";
 
 /** The maximum depth of template calls. */
-const DEPTH_MAX = 100_000;
+const MAX_DEPTH = 100_000;
 
 /** What a part of the template evaluates to. */
 export interface Value {
@@ -48,7 +48,7 @@ export function executeGoTemplate(template: Template, root: unknown, strict: boo
     if (error instanceof TemplateError) return { text: run.text, failure: error.message };
     // Infinite recursion overflows the stack.
     if (error instanceof RangeError)
-      return { text: run.text, failure: `template: ${NAME}: exceeded maximum template depth (${DEPTH_MAX})` };
+      return { text: run.text, failure: `template: ${NAME}: exceeded maximum template depth (${MAX_DEPTH})` };
     throw error;
   }
 }

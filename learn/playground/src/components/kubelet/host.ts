@@ -8,7 +8,7 @@ export interface StaticPods {
   /** Returns the manifests in YAML, by file name, once they exist. They never change. */
   manifests(): Promise<ReadonlyMap<string, string>>;
   /** Whether containers restart without backoff at this Unix time. */
-  suspendsBackoff(now_ms: number): boolean;
+  suspendsBackoff(nowMs: number): boolean;
 }
 
 export interface SimulatedHostDeps {
@@ -21,7 +21,7 @@ export interface SimulatedHostDeps {
 }
 
 const GIB = 2 ** 30;
-const RESOURCES = { cpus: 4, memory_bytes: 8 * GIB, disk_bytes: 100 * GIB };
+const RESOURCES = { cpus: 4, memoryBytes: 8 * GIB, diskBytes: 100 * GIB };
 
 /** A node whose disk is in memory. It has no devices, CSI or DRA plugins, and its pod network is always ready. */
 export const simulatedHost = ({ node, disk, mounter, reach, runtime, staticPods }: SimulatedHostDeps): Host => ({
@@ -30,7 +30,7 @@ export const simulatedHost = ({ node, disk, mounter, reach, runtime, staticPods 
   files: filesOn(disk, runtime),
   stats: statsOf(disk),
   probeClient: reach,
-  restartFaults: { suspendsBackoff: (now_ms) => staticPods?.suspendsBackoff(now_ms) ?? false, holds: () => false, watch() {} },
+  restartFaults: { suspendsBackoff: (nowMs) => staticPods?.suspendsBackoff(nowMs) ?? false, holds: () => false, watch() {} },
   createMounter: () => mounter,
   async watchStaticPods({ clock, podCache }, deliver) {
     if (!staticPods) return deliver([]);
@@ -47,7 +47,7 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
   const read = (path: string) => (disk.find(path) ? disk.read(path) : "");
   return {
     read,
-    readTail: async (path, max_bytes) => Buffer.from(disk.read(path)).subarray(-max_bytes).toString(),
+    readTail: async (path, maxBytes) => Buffer.from(disk.read(path)).subarray(-maxBytes).toString(),
     write: async (path, text) => disk.put(path, new File(text)),
     checkpoint: <T>(path: string) => ({
       load: () => (disk.find(path) ? readJson<T>(disk.read(path)) : undefined),
@@ -78,7 +78,7 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
 const statsOf = (disk: FileTree): HostStats => ({
   observe: async () => new Map(),
   cgroup: async () => undefined,
-  disk: async () => ({ capacity_bytes: RESOURCES.disk_bytes, available_bytes: RESOURCES.disk_bytes - sizeOf(disk.root, "bytes") }),
+  disk: async () => ({ capacityBytes: RESOURCES.diskBytes, availableBytes: RESOURCES.diskBytes - sizeOf(disk.root, "bytes") }),
   directorySizes: async (paths, _followLinks, unit) => new Map(paths.map((path) => [path, sizeOf(disk.find(path), unit)])),
 });
 

@@ -37,10 +37,10 @@ export function createProbeClient(clock: Clock, source: PodEndpoint, network: Po
       const failed = (error: Error) => Promise.reject(new Error(`Get "${url}": ${error.message}`));
       return withDeadline(`Get "${url}"`, limit, pending.catch(failed));
     },
-    tcpConnect: (host, port, timeout_ms) =>
+    tcpConnect: (host, port, timeoutMs) =>
       withDeadline(
         `dial tcp ${host}:${port}`,
-        timeout_ms,
+        timeoutMs,
         connect(host, port, () => {}),
       ),
     checkHealth: async () => {

@@ -75,14 +75,14 @@ export function kubeletServer(
 }
 
 /** The resource usage of a node without pods. */
-const SYSTEM = { cores: 0.05, memory_bytes: 300 << 20 };
+const SYSTEM = { cores: 0.05, memoryBytes: 300 << 20 };
 const NANO = 1e9;
 
 /** The kubelet's /stats/summary. */
 export function summaryOf(runtime: SimulatedRuntime) {
-  const usage = (cores: number, memory_bytes: number) => ({
+  const usage = (cores: number, memoryBytes: number) => ({
     cpu: { usageNanoCores: Math.max(1, Math.round(cores * NANO)) },
-    memory: { workingSetBytes: memory_bytes },
+    memory: { workingSetBytes: memoryBytes },
   });
   const pods = [...runtime.sandboxes.values()]
     .filter(({ isReady }) => isReady)
@@ -93,12 +93,12 @@ export function summaryOf(runtime: SimulatedRuntime) {
         .flatMap(({ name, state }) => (state.kind === "running" ? [{ name, ...state.task.usage() }] : [])),
     }));
   const all = [SYSTEM, ...pods.flatMap((pod) => pod.containers)];
-  const sum = (of: "cores" | "memory_bytes") => all.reduce((sum, each) => sum + each[of], 0);
+  const sum = (of: "cores" | "memoryBytes") => all.reduce((sum, each) => sum + each[of], 0);
   return {
-    node: usage(sum("cores"), sum("memory_bytes")),
+    node: usage(sum("cores"), sum("memoryBytes")),
     pods: pods.map((pod) => ({
       ...pod,
-      containers: pod.containers.map(({ name, cores, memory_bytes }) => ({ name, ...usage(cores, memory_bytes) })),
+      containers: pod.containers.map(({ name, cores, memoryBytes }) => ({ name, ...usage(cores, memoryBytes) })),
     })),
   };
 }

@@ -25,7 +25,7 @@ const plainText = (body: string): HttpResponse => ({ status: 200, headers: { "co
 const netexec: Subcommand = (process, api) => {
   const { clock, hostname } = process.system;
   const port = portOf(process, "http-port", 8080);
-  const started_ms = clock.monotonic();
+  const startedMs = clock.monotonic();
   api.listen(process, port, {
     http({ path: target }, client) {
       const [path, query] = target.split("?");
@@ -36,7 +36,7 @@ const netexec: Subcommand = (process, api) => {
       if (path === "/clientip") return plainText(`${client}:${EPHEMERAL_PORT}`);
       if (path === "/healthz") return plainText("");
       const now = new Date(clock.now()).toISOString().slice(0, -1).replace("T", " ");
-      return plainText(`NOW: ${now} +0000 UTC m=+${((clock.monotonic() - started_ms) / 1000).toFixed(9)}`);
+      return plainText(`NOW: ${now} +0000 UTC m=+${((clock.monotonic() - startedMs) / 1000).toFixed(9)}`);
     },
   });
   log(process, `Started HTTP server on port ${port}`);
@@ -81,7 +81,7 @@ const agnhost: ContainerProgram = {
 export const AGNHOST: Image = {
   names: ["registry.k8s.io/e2e-test-images/agnhost", "k8s.gcr.io/e2e-test-images/agnhost"],
   tags: /^2\.\d+(\.\d+)?$/,
-  size_mb: 52,
+  sizeMb: 52,
   command: ["/agnhost"],
   args: ["pause"],
   programs: [agnhost],

@@ -8,21 +8,21 @@ const node = (version: number): ContainerProgram => ({
   run(process, api) {
     if (process.path(process.args[0] ?? "") !== "/server.js") throw new UsageError("this simulated Node.js can only run /server.js");
     const { clock, hostname } = process.system;
-    const started_ms = clock.now();
+    const startedMs = clock.now();
     const timeOf = (ms: number) => new Date(ms).toISOString();
     let count = 0;
     api.listen(process, PORT, {
       http() {
-        const now_ms = clock.now();
-        const uptime_s = Math.round(now_ms - started_ms) / 1000;
+        const nowMs = clock.now();
+        const uptimeSeconds = Math.round(nowMs - startedMs) / 1000;
         process.output.write(
-          `Running On: ${hostname} | Total Requests: ${++count} | App Uptime: ${uptime_s} seconds | Log Time: ${timeOf(now_ms)}\n`,
+          `Running On: ${hostname} | Total Requests: ${++count} | App Uptime: ${uptimeSeconds} seconds | Log Time: ${timeOf(nowMs)}\n`,
         );
         const body = `Hello Kubernetes bootcamp! | Running on: ${hostname} | v=${version}\n`;
         return { status: 200, headers: { "content-type": "text/plain" }, body };
       },
     });
-    process.output.write(`Kubernetes Bootcamp App Started At: ${timeOf(started_ms)} | Running On:  ${hostname} \n\n`);
+    process.output.write(`Kubernetes Bootcamp App Started At: ${timeOf(startedMs)} | Running On:  ${hostname} \n\n`);
     // As in the real image, PID 1 doesn't handle SIGTERM, so a deleted pod is Terminating for its whole grace period.
     return process.unlessKilled(new Promise<never>(() => {}));
   },
@@ -31,7 +31,7 @@ const node = (version: number): ContainerProgram => ({
 const bootcamp = (version: number, names: readonly string[]): Image => ({
   names,
   tags: new RegExp(`^v${version}$`),
-  size_mb: 84,
+  sizeMb: 84,
   args: ["/bin/sh", "-c", "node server.js"],
   variables: { NPM_CONFIG_LOGLEVEL: "info", NODE_VERSION: "6.3.1" },
   files: { "/server.js": bootcampSource(version) },

@@ -9,7 +9,7 @@ export interface Sample {
 
 /** Workers report once a second, so the speed is averaged over several samples. */
 const SMOOTHING_SAMPLES = 4;
-const POINTS_MAX = 60;
+const MAX_POINTS = 60;
 const WIDTH = 480;
 const HEIGHT = 140;
 
@@ -22,10 +22,10 @@ const speedsOf = (samples: readonly Sample[]): number[] =>
 
 /** @param problem plain text without markup, or "" */
 export function speedPage(samples: readonly Sample[], problem: string): string {
-  const speeds = speedsOf(samples).slice(-POINTS_MAX);
+  const speeds = speedsOf(samples).slice(-MAX_POINTS);
   const top = 5 * Math.ceil(Math.max(1, ...speeds) / 4);
   const points = speeds.map((speed, at) => {
-    const x = WIDTH * (1 - (speeds.length - 1 - at) / (POINTS_MAX - 1));
+    const x = WIDTH * (1 - (speeds.length - 1 - at) / (MAX_POINTS - 1));
     return `${x.toFixed(0)},${(HEIGHT * (1 - speed / top)).toFixed(0)}`;
   });
   const { coins = 0, hashes = 0 } = samples.at(-1) ?? {};

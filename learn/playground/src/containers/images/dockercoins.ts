@@ -13,10 +13,10 @@ const PAUSE_MS = 50;
 const REPORT_MS = 1000;
 const RETRY_MS = 1000;
 const BYTES = 32;
-const BYTES_MAX = 65_536;
+const MAX_BYTES = 65_536;
 /** The Play with Kubernetes workshop slows the worker down like this in v0.2, so that the rollout shows in the graph. */
 const SLOW_PAUSE_MS = 1000;
-const SAMPLES_MAX = 65;
+const MAX_SAMPLES = 65;
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 
@@ -26,7 +26,7 @@ const rng: ContainerProgram = {
     const { random, hostname, clock } = process.system;
     api.listen(process, 80, {
       async http({ method, path }, client) {
-        const size = Math.min(BYTES_MAX, Number(/^\/(\d+)$/.exec(path)?.[1] ?? 0));
+        const size = Math.min(MAX_BYTES, Number(/^\/(\d+)$/.exec(path)?.[1] ?? 0));
         process.errors.write(`${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" 200 -\n`);
         if (size === 0) return { status: 200, body: `RNG running on ${hostname}\n` };
         await new Promise<void>((resolve) => void clock.setTimeout(resolve, WORK_MS));
@@ -54,11 +54,11 @@ const hasher: ContainerProgram = {
   },
 };
 
-const worker = (pause_ms: number): ContainerProgram => ({
+const worker = (pauseMs: number): ContainerProgram => ({
   names: ["worker"],
   async run(process, api) {
     let units = 0;
-    let reported_ms = process.system.clock.monotonic();
+    let reportedMs = process.system.clock.monotonic();
     const stopped = { now: false };
     void untilStopped(process).then(
       () => (stopped.now = true),
@@ -73,12 +73,12 @@ const worker = (pause_ms: number): ContainerProgram => ({
           process.output.write(`coin found: ${hash.slice(0, 8)}…\n`);
         }
         units++;
-        await process.sleep(pause_ms);
-        if (process.system.clock.monotonic() - reported_ms < REPORT_MS) continue;
+        await process.sleep(pauseMs);
+        if (process.system.clock.monotonic() - reportedMs < REPORT_MS) continue;
         await api.command("redis", 6379, ["INCRBY", "hashes", String(units)]);
         process.output.write(`${units} units of work done, updating hash counter\n`);
         units = 0;
-        reported_ms = process.system.clock.monotonic();
+        reportedMs = process.system.clock.monotonic();
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error;
         process.errors.write(`in work loop: ${error.message}\n`);
@@ -107,7 +107,7 @@ const webui: ContainerProgram = {
         let problem = "";
         try {
           const latest = await sample();
-          samples = [...samples.filter(({ hashes }) => hashes <= latest.hashes), latest].slice(-SAMPLES_MAX);
+          samples = [...samples.filter(({ hashes }) => hashes <= latest.hashes), latest].slice(-MAX_SAMPLES);
         } catch (error) {
           if (!(error instanceof NetworkError)) throw error;
           problem = `Can't reach redis: ${error.message}`;
@@ -123,7 +123,7 @@ const webui: ContainerProgram = {
 const serviceImage = (name: string, program: ContainerProgram, tags = /^(latest|v0\.[12])$/): Image => ({
   names: [`dockercoins/${name}`],
   tags,
-  size_mb: 25,
+  sizeMb: 25,
   args: [name],
   programs: [program],
 });

@@ -12,7 +12,7 @@ import { untilStopped } from "./servers.ts";
 
 const CLIENT_PORT = 2379;
 /** The real binary's limits, so that snapshots and WAL rotation are rare. */
-const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 8 << 20 };
+const LIMITS = { snapshotCount: 10_000, maxLogEntries: 5000, maxSegmentBytes: 8 << 20 };
 const POLL_INTERVAL_MS = 20;
 
 const flagsOf = ({ args }: Process): Record<string, string> =>
@@ -117,7 +117,7 @@ export const etcdctlProgram: ContainerProgram = {
 export const ETCD: Image = {
   names: ["quay.io/coreos/etcd", "registry.k8s.io/etcd"],
   tags: /^(latest|v?3\.\d+\.\d+(-\d+)?)$/,
-  size_mb: 24,
+  sizeMb: 24,
   command: ["etcd"],
   programs: [server, etcdctlProgram],
 };

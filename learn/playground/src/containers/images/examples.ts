@@ -22,7 +22,7 @@ const helloApp: ContainerProgram = {
 export const HELLO_APP: Image = {
   names: ["gcr.io/google-samples/hello-app", "us-docker.pkg.dev/google-samples/containers/gke/hello-app"],
   tags: /^[12]\.0$/,
-  size_mb: 12,
+  sizeMb: 12,
   args: ["hello-app"],
   programs: [helloApp],
 };
@@ -46,7 +46,7 @@ const httpEcho: ContainerProgram = {
 export const HTTP_ECHO: Image = {
   names: ["hashicorp/http-echo"],
   tags: /^(latest|[01](\.\d+){0,2})$/,
-  size_mb: 5,
+  sizeMb: 5,
   command: ["http-echo"],
   programs: [httpEcho],
   isBare: true,
@@ -79,7 +79,7 @@ const echoServer: ContainerProgram = {
 export const ECHO_SERVER: Image = {
   names: ["kicbase/echo-server"],
   tags: /^(latest|1\.0)$/,
-  size_mb: 5,
+  sizeMb: 5,
   command: ["echo-server"],
   programs: [echoServer],
   isBare: true,
@@ -126,7 +126,7 @@ const elasticsearch: ContainerProgram = {
 export const ELASTICSEARCH: Image = {
   names: ["elasticsearch"],
   tags: /^2(\.4(\.6)?)?$/,
-  size_mb: 200,
+  sizeMb: 200,
   args: ["elasticsearch"],
   programs: [elasticsearch],
 };
@@ -152,7 +152,7 @@ const stress: ContainerProgram = {
 export const STRESS: Image = {
   names: ["polinux/stress", "vish/stress", "progrium/stress"],
   tags: /^(latest|\d(\.\d+)*)$/,
-  size_mb: 5,
+  sizeMb: 5,
   command: ["stress"],
   programs: [stress],
 };
@@ -161,7 +161,7 @@ export const STRESS: Image = {
 const database = (names: readonly string[], binary: string, port: number, variable: string, missing: string): Image => ({
   names,
   tags: /^(latest|\d+(\.\d+){0,2})(-(alpine|bookworm|oracle))?$/,
-  size_mb: 150,
+  sizeMb: 150,
   args: [binary],
   programs: [
     {

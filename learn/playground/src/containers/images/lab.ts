@@ -7,7 +7,7 @@ export const LAB_SCRIPTS: readonly Image[] = SCRIPT_IMAGES.flatMap(({ name, tags
   tags.map((tag) => ({
     names: [`lab/${name}`],
     tags: new RegExp(`^${tag}$`),
-    size_mb: 2,
+    sizeMb: 2,
     args: cmd,
     variables: { VERSION: tag },
     files,

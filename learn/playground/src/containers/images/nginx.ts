@@ -50,7 +50,7 @@ const nginx: ContainerProgram = {
 export const NGINX: Image = {
   names: ["nginx", "nginxinc/nginx-unprivileged"],
   tags: /^(latest|stable|mainline|alpine|1(\.([0-9]|1[0-9]|2[0-9])(\.\d+)?)?)(-(alpine|perl|bookworm|slim))*$/,
-  size_mb: 60,
+  sizeMb: 60,
   args: ["nginx", "-g", "daemon off;"],
   files: {
     "/usr/share/nginx/html/index.html": page("Welcome to nginx!", "<p>This web server runs in a simulated container, in your browser.</p>"),
@@ -85,7 +85,7 @@ const httpd: ContainerProgram = {
 export const HTTPD: Image = {
   names: ["httpd"],
   tags: /^(latest|alpine|2(\.4(\.\d+)?)?)(-alpine)?$/,
-  size_mb: 55,
+  sizeMb: 55,
   args: ["httpd-foreground"],
   files: { "/usr/local/apache2/htdocs/index.html": "<html><body><h1>It works!</h1></body></html>\n" },
   programs: [httpd],

@@ -158,7 +158,7 @@ const client: ContainerProgram = {
 export const REDIS: Image = {
   names: ["redis", "valkey/valkey"],
   tags: /^(latest|alpine|[5-9](\.\d+){0,2})(-(alpine|bookworm))?$/,
-  size_mb: 45,
+  sizeMb: 45,
   args: ["redis-server"],
   directories: ["/data"],
   programs: [server, client],

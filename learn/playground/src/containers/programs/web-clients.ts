@@ -141,8 +141,8 @@ export const curl: ContainerProgram = {
       if (!(error instanceof NetworkError)) throw error;
       return fail(6, `Could not resolve host: ${host}`);
     }
-    const began_ms = process.system.clock.monotonic();
-    const took = () => `${Math.round(process.system.clock.monotonic() - began_ms)} ms`;
+    const beganMs = process.system.clock.monotonic();
+    const took = () => `${Math.round(process.system.clock.monotonic() - beganMs)} ms`;
     let response: HttpResponse;
     try {
       const headers = { host, "user-agent": "curl/8.17.0", accept: "*/*", ...headersOf(all("H")) };

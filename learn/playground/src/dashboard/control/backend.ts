@@ -36,7 +36,7 @@ export function controlBackend(playground: Playground): ControlBackend {
       const node = nodeNamed(name, "Stopping");
       return steps.step("node", `Stopping ${name}`, async () => node.powerOff());
     },
-    start(name, _timeout_ms, steps) {
+    start(name, _timeoutMs, steps) {
       const node = nodeNamed(name, "Starting");
       return steps.step("node", `Starting ${name}`, async () => {
         node.powerOn();

@@ -7,7 +7,7 @@ import type { Playground } from "../playground.ts";
 /** Linux's ephemeral port range. */
 const EPHEMERAL_FROM = 32_768;
 const EPHEMERAL_TO = 61_000;
-const PORT_MAX = 65_535;
+const MAX_PORT = 65_535;
 
 /** Forwards localhost ports of the simulated host to pods, for `kubectl port-forward`. */
 export function forwardFrom(playground: Playground): NonNullable<Environment["forward"]> {
@@ -51,7 +51,7 @@ export function serveFrom(playground: Playground): NonNullable<Environment["serv
 
 /** @param requested 0 means any port @throws NetworkError if the port is in use or invalid */
 function listen({ cluster, simulator }: Playground, requested: number, server: Server): { port: number; close(): void } {
-  if (requested < 0 || requested > PORT_MAX) throw new NetworkError("Invalid argument");
+  if (requested < 0 || requested > MAX_PORT) throw new NetworkError("Invalid argument");
   const port = requested || Math.floor(simulator.between(EPHEMERAL_FROM, EPHEMERAL_TO));
   return { port, close: cluster.pods.listen(OUTSIDE, port, server) };
 }

@@ -24,11 +24,11 @@ export const shellContainer = (
     network: cluster.pods,
     endpoint,
     volumes,
-    image: { names: [hostname], tags: /./, size_mb: 0 },
+    image: { names: [hostname], tags: /./, sizeMb: 0 },
     variables: new Map([["PATH", "/usr/bin:/bin"]]),
     lookUp: (name) => (name.endsWith(".localhost") ? ["127.0.0.1"] : []),
     reportBug: bugReporter(simulator),
-    memoryLimit_bytes: Number.POSITIVE_INFINITY,
+    memoryLimitBytes: Number.POSITIVE_INFINITY,
     first: async () => 0,
   });
 

@@ -13,7 +13,7 @@ export const FAILURE_POLICIES = ["Fail", "Ignore"];
 export const MATCH_POLICIES = ["Equivalent", "Exact"];
 const OPERATIONS = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
 const SCOPES = ["*", "Cluster", "Namespaced"];
-const MATCH_CONDITIONS_MAX = 64;
+const MAX_MATCH_CONDITIONS = 64;
 
 export interface AdmissionRule {
   operations?: string[];
@@ -102,7 +102,7 @@ function validateResources(resources: readonly string[], field: string, errors: 
 }
 
 export function validateMatchConditions(conditions: readonly MatchCondition[], field: string, errors: FieldErrors): void {
-  if (conditions.length > MATCH_CONDITIONS_MAX) errors.tooMany(field, conditions.length, MATCH_CONDITIONS_MAX);
+  if (conditions.length > MAX_MATCH_CONDITIONS) errors.tooMany(field, conditions.length, MAX_MATCH_CONDITIONS);
   const names = new Set<string>();
   for (const [index, { name, expression }] of conditions.entries()) {
     const at = `${field}[${index}]`;

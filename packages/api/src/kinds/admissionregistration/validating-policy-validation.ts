@@ -14,8 +14,8 @@ type PolicySpec = NonNullable<ValidatingAdmissionPolicy["spec"]>;
 
 const REASONS = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
 const ACTIONS = ["Audit", "Deny", "Warn"];
-const AUDIT_ANNOTATIONS_MAX = 20;
-const VALUE_EXPRESSION_BYTES_MAX = 5 * 1024;
+const MAX_AUDIT_ANNOTATIONS = 20;
+const MAX_VALUE_EXPRESSION_BYTES = 5 * 1024;
 
 export function validateValidatingPolicy(policy: ValidatingAdmissionPolicy, errors: FieldErrors): void {
   const spec: PolicySpec = policy.spec ?? {};
@@ -46,8 +46,8 @@ function validateValidation(validation: NonNullable<PolicySpec["validations"]>[n
 
 function validateAuditAnnotations(policy: string, annotations: NonNullable<PolicySpec["auditAnnotations"]>, errors: FieldErrors): void {
   const at = "spec.auditAnnotations";
-  if (annotations.length > AUDIT_ANNOTATIONS_MAX) {
-    errors.invalid(at, annotations, `must not have more than ${AUDIT_ANNOTATIONS_MAX} auditAnnotations`);
+  if (annotations.length > MAX_AUDIT_ANNOTATIONS) {
+    errors.invalid(at, annotations, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`);
   }
   const keys = new Set<string>();
   annotations.forEach(({ key, valueExpression }, index) => {
@@ -56,8 +56,8 @@ function validateAuditAnnotations(policy: string, annotations: NonNullable<Polic
     if (policy === "") errors.invalid(`${at}[${index}].key`, key, "requires metadata.name be non-empty");
     else errors.invalidEach(`${at}[${index}].key`, name, qualifiedNameErrors(name));
     if (!valueExpression?.trim()) errors.required(`${at}[${index}].valueExpression`, "valueExpression is not specified");
-    else if (byteLength(valueExpression.trim()) > VALUE_EXPRESSION_BYTES_MAX)
-      errors.required(`${at}[${index}].valueExpression`, `must not exceed ${VALUE_EXPRESSION_BYTES_MAX} bytes in length`);
+    else if (byteLength(valueExpression.trim()) > MAX_VALUE_EXPRESSION_BYTES)
+      errors.required(`${at}[${index}].valueExpression`, `must not exceed ${MAX_VALUE_EXPRESSION_BYTES} bytes in length`);
     if (keys.has(key)) errors.duplicate(`${at}[${index}].key`, key);
     keys.add(key);
   });

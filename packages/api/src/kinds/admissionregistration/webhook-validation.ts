@@ -33,7 +33,7 @@ export interface Webhook {
 }
 
 const TIMEOUT_DEFAULT_SECONDS = 10;
-const TIMEOUT_MAX_SECONDS = 30;
+const MAX_TIMEOUT_SECONDS = 30;
 const SIDE_EFFECTS = ["None", "NoneOnDryRun"];
 const REVIEW_VERSIONS = ["v1", "v1beta1"];
 
@@ -66,9 +66,9 @@ function validateWebhook(webhook: Webhook, field: string, errors: FieldErrors): 
   optionalOneOf(`${field}.matchPolicy`, webhook.matchPolicy, MATCH_POLICIES, errors);
   if (webhook.sideEffects === undefined) errors.required(`${field}.sideEffects`, `must specify one of ${SIDE_EFFECTS.join(", ")}`);
   else if (!SIDE_EFFECTS.includes(webhook.sideEffects)) errors.notSupported(`${field}.sideEffects`, webhook.sideEffects, SIDE_EFFECTS);
-  const timeout_seconds = webhook.timeoutSeconds;
-  if (timeout_seconds !== undefined && (timeout_seconds < 1 || timeout_seconds > TIMEOUT_MAX_SECONDS)) {
-    errors.invalid(`${field}.timeoutSeconds`, timeout_seconds, "the timeout value must be between 1 and 30 seconds");
+  const timeoutSeconds = webhook.timeoutSeconds;
+  if (timeoutSeconds !== undefined && (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT_SECONDS)) {
+    errors.invalid(`${field}.timeoutSeconds`, timeoutSeconds, "the timeout value must be between 1 and 30 seconds");
   }
   validateLabelSelector(webhook.namespaceSelector, `${field}.namespaceSelector`, errors);
   validateLabelSelector(webhook.objectSelector, `${field}.objectSelector`, errors);

@@ -6,8 +6,8 @@ import { dns1035LabelErrors, dns1123SubdomainErrors, pathSegmentErrors } from ".
 import { validateServicePort } from "../../validation/webhook-client.ts";
 import { type APIService, APIServices } from "./types.ts";
 
-const GROUP_PRIORITY_MAX = 20_000;
-const VERSION_PRIORITY_MAX = 1000;
+const MAX_GROUP_PRIORITY = 20_000;
+const MAX_VERSION_PRIORITY = 1000;
 
 export const apiServices = defineResource(APIServices, {
   categories: ["api-extensions"],
@@ -24,18 +24,18 @@ export const apiServices = defineResource(APIServices, {
   strategy: {
     allowUnconditionalUpdate: false,
     nameErrors: (name) => pathSegmentErrors(name),
-    prepareForCreate(service, { now_ms }) {
-      service.status = service.spec?.service ? {} : { conditions: [alwaysAvailable(now_ms)] };
+    prepareForCreate(service, { nowMs }) {
+      service.status = service.spec?.service ? {} : { conditions: [alwaysAvailable(nowMs)] };
     },
     validate: validateApiService,
   },
 });
 
 /** Returns the condition of an APIService without a service, whose group this API server serves itself. */
-const alwaysAvailable = (now_ms: number) => ({
+const alwaysAvailable = (nowMs: number) => ({
   type: "Available",
   status: "True",
-  lastTransitionTime: rfc3339(now_ms),
+  lastTransitionTime: rfc3339(nowMs),
   reason: "Local",
   message: "Local APIServices are always available",
 });
@@ -59,11 +59,11 @@ function validateApiService(service: APIService, errors: FieldErrors): void {
   if (group === "" && version !== "v1") errors.required("spec.group", "only v1 may have an empty group and it better be legacy kube");
   if (group !== "") errors.invalidEach("spec.group", group, dns1123SubdomainErrors(group));
   errors.invalidEach("spec.version", version, dns1035LabelErrors(version));
-  if (groupPriorityMinimum <= 0 || groupPriorityMinimum > GROUP_PRIORITY_MAX) {
-    errors.invalid("spec.groupPriorityMinimum", groupPriorityMinimum, `must be positive and less than ${GROUP_PRIORITY_MAX}`);
+  if (groupPriorityMinimum <= 0 || groupPriorityMinimum > MAX_GROUP_PRIORITY) {
+    errors.invalid("spec.groupPriorityMinimum", groupPriorityMinimum, `must be positive and less than ${MAX_GROUP_PRIORITY}`);
   }
-  if (versionPriority <= 0 || versionPriority > VERSION_PRIORITY_MAX) {
-    errors.invalid("spec.versionPriority", versionPriority, `must be positive and less than ${VERSION_PRIORITY_MAX}`);
+  if (versionPriority <= 0 || versionPriority > MAX_VERSION_PRIORITY) {
+    errors.invalid("spec.versionPriority", versionPriority, `must be positive and less than ${MAX_VERSION_PRIORITY}`);
   }
   const insecure = spec.insecureSkipTLSVerify ?? false;
   if (!spec.service) {

@@ -6,7 +6,7 @@ import { sentNullBytes } from "../../schema/as-sent.ts";
 import { FIELD_IMMUTABLE } from "../../validation/common.ts";
 import { ConfigMaps } from "./types.ts";
 
-const SIZE_MAX_BYTES = 1024 * 1024;
+const MAX_SIZE_BYTES = 1024 * 1024;
 
 export const configMaps = defineResource(ConfigMaps, {
   shortNames: ["cm"],
@@ -24,7 +24,7 @@ export const configMaps = defineResource(ConfigMaps, {
       for (const key of Object.keys(map.binaryData ?? {})) errors.invalidEach(`binaryData[${key}]`, key, configKeyErrors(key));
       const texts = Object.values(map.data ?? {}).map(byteLength);
       const size = [...texts, ...Object.values(map.binaryData ?? {}).map(decodedLength)].reduce((sum, length) => sum + length, 0);
-      if (size > SIZE_MAX_BYTES) errors.tooLong("", SIZE_MAX_BYTES);
+      if (size > MAX_SIZE_BYTES) errors.tooLong("", MAX_SIZE_BYTES);
     },
     checksUpdateFirst: true,
     validateUpdate: (map, old, errors) => validateImmutable(map, old, errors, ["data", "binaryData"]),

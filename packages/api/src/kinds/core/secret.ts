@@ -10,7 +10,7 @@ import { immutable } from "../../validation/common.ts";
 import { decodedLength, validateImmutable } from "./config-map.ts";
 import { type Secret, Secrets } from "./types.ts";
 
-const SIZE_MAX_BYTES = 1024 * 1024;
+const MAX_SIZE_BYTES = 1024 * 1024;
 
 /** Keys under which the built-in types for registries have a JSON object. */
 const REGISTRY_KEYS = new Map([
@@ -41,7 +41,7 @@ export const secrets = defineResource(Secrets, {
         errors.invalidEach(`data[${key}]`, key, configKeyErrors(key));
         size += decodedLength(value);
       }
-      if (size > SIZE_MAX_BYTES) errors.tooLong("data", SIZE_MAX_BYTES);
+      if (size > MAX_SIZE_BYTES) errors.tooLong("data", MAX_SIZE_BYTES);
       validateType(secret, data, errors);
     },
     checksUpdateFirst: true,

@@ -13,10 +13,10 @@ import { type EndpointSlice, EndpointSlices } from "./types.ts";
 
 type Endpoint = NonNullable<EndpointSlice["endpoints"]>[number];
 
-const ENDPOINTS_MAX = 1000;
-const ADDRESSES_MAX = 100;
-const PORTS_MAX = 20_000;
-const HINTS_MAX = 8;
+const MAX_ENDPOINTS = 1000;
+const MAX_ADDRESSES = 100;
+const MAX_PORTS = 20_000;
+const MAX_HINTS = 8;
 const CONTROLLERS = new Set<string | undefined>(["endpointslice-controller.k8s.io", "endpointslicemirroring-controller.k8s.io"]);
 
 export const endpointSlices = defineResource(EndpointSlices, {
@@ -69,12 +69,12 @@ function addressWarnings({ metadata, endpoints = [] }: EndpointSlice): string[] 
 
 function validateTypeAndPorts({ ports = [], addressType }: EndpointSlice, errors: FieldErrors): void {
   oneOf("addressType", addressType, ["FQDN", "IPv4", "IPv6"], errors);
-  if (ports.length > PORTS_MAX) errors.tooMany("ports", ports.length, PORTS_MAX);
+  if (ports.length > MAX_PORTS) errors.tooMany("ports", ports.length, MAX_PORTS);
   else validatePorts(ports, errors);
 }
 
 function validateEndpoints({ endpoints = [], addressType }: EndpointSlice, errors: FieldErrors): void {
-  if (endpoints.length > ENDPOINTS_MAX) return errors.tooMany("endpoints", endpoints.length, ENDPOINTS_MAX);
+  if (endpoints.length > MAX_ENDPOINTS) return errors.tooMany("endpoints", endpoints.length, MAX_ENDPOINTS);
   endpoints.forEach((endpoint, index) => {
     validateEndpoint(endpoint, addressType, `endpoints[${index}]`, errors);
   });
@@ -96,7 +96,7 @@ function validatePorts(ports: NonNullable<EndpointSlice["ports"]>, errors: Field
 function validateEndpoint(endpoint: Endpoint, type: string, field: string, errors: FieldErrors): void {
   const { addresses = [], nodeName, hostname, hints } = endpoint;
   if (addresses.length === 0) errors.required(`${field}.addresses`, "must contain at least 1 address");
-  if (addresses.length > ADDRESSES_MAX) errors.tooMany(`${field}.addresses`, addresses.length, ADDRESSES_MAX);
+  if (addresses.length > MAX_ADDRESSES) errors.tooMany(`${field}.addresses`, addresses.length, MAX_ADDRESSES);
   addresses.forEach((address, index) => {
     validateAddress(address, type, `${field}.addresses`, index, errors);
   });
@@ -109,7 +109,7 @@ function validateEndpoint(endpoint: Endpoint, type: string, field: string, error
 function validateHints({ forZones = [], forNodes = [] }: NonNullable<Endpoint["hints"]>, field: string, errors: FieldErrors): void {
   const lists = { forZones: [forZones, labelValueErrors], forNodes: [forNodes, dns1123SubdomainErrors] } as const;
   for (const [list, [hints, problems]] of Object.entries(lists)) {
-    if (hints.length > HINTS_MAX) return errors.tooMany(`${field}.${list}`, hints.length, HINTS_MAX);
+    if (hints.length > MAX_HINTS) return errors.tooMany(`${field}.${list}`, hints.length, MAX_HINTS);
     hints.forEach(({ name }, index) => {
       const at = `${field}.${list}[${index}].name`;
       if (hints.findIndex((hint) => hint.name === name) < index) errors.duplicate(at, name);

@@ -35,7 +35,7 @@ export const eventsV1 = defineResource(EventsV1, {
   },
   table: coreEvents.columns.map((column, index) => ({
     ...column,
-    cell: (obj, now_ms) => coreEvents.row(rename(obj, RENAMED) as Event, now_ms)[index]!,
+    cell: (obj, nowMs) => coreEvents.row(rename(obj, RENAMED) as Event, nowMs)[index]!,
   })),
   strategy: {
     allowCreateOnUpdate: true,

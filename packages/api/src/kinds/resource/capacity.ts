@@ -8,7 +8,7 @@ import { validateList } from "./lists.ts";
 type Policy = Wire<k8s.V1CapacityRequestPolicy>;
 type Range = NonNullable<Policy["validRange"]>;
 
-const VALUES_MAX = 10;
+const MAX_VALUES = 10;
 const NANOS = 1_000_000_000n;
 
 const quantity = (text: unknown): Quantity => parseQuantity(String(text));
@@ -43,7 +43,7 @@ function validateValues(values: readonly string[], defaultValue: string, total: 
   const check = (value: string, at: string) => {
     if (isGreater(value, total)) errors.invalid(at, value, `option is larger than capacity value: ${total}`);
   };
-  validateList(values, field, VALUES_MAX, errors, check, (value) => String(roundedInteger(value)));
+  validateList(values, field, MAX_VALUES, errors, check, (value) => String(roundedInteger(value)));
   if (!values.some((value) => compareQuantity(quantity(value), quantity(defaultValue)) === 0))
     errors.invalid(field, defaultValue, "default value is not valid according to the requestPolicy");
 }

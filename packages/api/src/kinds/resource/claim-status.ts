@@ -9,7 +9,7 @@ import { interfaceAddressErrors } from "../../validation/ip.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
 import { validateBindingConditions } from "./device.ts";
-import { ITEMS_MAX, requestNames, validateConfiguration, validateDriverData, validateReference, validateReferences } from "./devices.ts";
+import { MAX_ITEMS, requestNames, validateConfiguration, validateDriverData, validateReference, validateReferences } from "./devices.ts";
 import { dnsLabel, poolName, validateList } from "./lists.ts";
 import type { ResourceClaim } from "./types.ts";
 
@@ -17,11 +17,11 @@ type Status = NonNullable<ResourceClaim["status"]>;
 type DeviceStatus = NonNullable<Status["devices"]>[number];
 type DeviceKey = { driver: string; pool: string; device: string; shareID?: string };
 
-const CONSUMERS_MAX = 256;
-const CONDITIONS_MAX = 8;
-const INTERFACE_BYTES_MAX = 256;
-const HARDWARE_ADDRESS_BYTES_MAX = 128;
-const ADDRESSES_MAX = 16;
+const MAX_CONSUMERS = 256;
+const MAX_CONDITIONS = 8;
+const MAX_INTERFACE_BYTES = 256;
+const MAX_HARDWARE_ADDRESS_BYTES = 128;
+const MAX_ADDRESSES = 16;
 const SOURCES = ["FromClaim", "FromClass"];
 
 export const keyOf = ({ driver, pool, device, shareID }: DeviceKey): string =>
@@ -39,7 +39,7 @@ export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors:
   const consumer = (one: (typeof reservedFor)[number], at: string) => {
     for (const name of ["resource", "name", "uid"] as const) if (!one[name]) errors.required(`${at}.${name}`);
   };
-  validateList(reservedFor, "status.reservedFor", CONSUMERS_MAX, errors, consumer, ({ uid }) => uid);
+  validateList(reservedFor, "status.reservedFor", MAX_CONSUMERS, errors, consumer, ({ uid }) => uid);
   const allocatedDevices = allocated(claim);
   validateList(
     devices,
@@ -63,7 +63,7 @@ function validateDeviceStatus(one: DeviceStatus, allocatedDevices: ReadonlySet<s
   if (one.shareID !== undefined) validateShareId(one.shareID, `${at}.shareID`, errors);
   if (!allocatedDevices.has(keyOf(one))) errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
   const { conditions = [], data, networkData } = one;
-  if (conditions.length > CONDITIONS_MAX) errors.tooMany(`${at}.conditions`, conditions.length, CONDITIONS_MAX);
+  if (conditions.length > MAX_CONDITIONS) errors.tooMany(`${at}.conditions`, conditions.length, MAX_CONDITIONS);
   validateConditions(conditions, `${at}.conditions`, errors);
   if (data !== undefined && data !== null) validateDriverData(data, `${at}.data`, errors);
   if (networkData) validateNetwork(networkData, `${at}.networkData`, errors);
@@ -74,10 +74,10 @@ function validateNetwork(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (byteLength(interfaceName) > INTERFACE_BYTES_MAX) errors.tooLong(`${field}.interfaceName`, INTERFACE_BYTES_MAX);
-  if (byteLength(hardwareAddress) > HARDWARE_ADDRESS_BYTES_MAX) errors.tooLong(`${field}.hardwareAddress`, HARDWARE_ADDRESS_BYTES_MAX);
+  if (byteLength(interfaceName) > MAX_INTERFACE_BYTES) errors.tooLong(`${field}.interfaceName`, MAX_INTERFACE_BYTES);
+  if (byteLength(hardwareAddress) > MAX_HARDWARE_ADDRESS_BYTES) errors.tooLong(`${field}.hardwareAddress`, MAX_HARDWARE_ADDRESS_BYTES);
   const address = (text: string, at: string) => errors.invalidEach(at, text, interfaceAddressErrors(text));
-  validateList(ips, `${field}.ips`, ADDRESSES_MAX, errors, address, (text) => text);
+  validateList(ips, `${field}.ips`, MAX_ADDRESSES, errors, address, (text) => text);
 }
 
 function validateConsumers({ metadata, status = {} }: ResourceClaim, old: ResourceClaim, errors: FieldErrors): void {
@@ -98,7 +98,7 @@ function validateAllocation(
   field: string,
   errors: FieldErrors,
 ): void {
-  validateList(devices?.results ?? [], `${field}.devices.results`, ITEMS_MAX, errors, (result, at) => {
+  validateList(devices?.results ?? [], `${field}.devices.results`, MAX_ITEMS, errors, (result, at) => {
     validateReference(result.request, names, `${at}.request`, errors);
     driverName(result.driver, `${at}.driver`, errors);
     poolName(result.pool, `${at}.pool`, errors);
@@ -107,7 +107,7 @@ function validateAllocation(
     if (result.shareID !== undefined) validateShareId(result.shareID, `${at}.shareID`, errors);
   });
   // The configurations of the class and those of the claim.
-  validateList(devices?.config ?? [], `${field}.devices.config`, 2 * ITEMS_MAX, errors, (config, at) => {
+  validateList(devices?.config ?? [], `${field}.devices.config`, 2 * MAX_ITEMS, errors, (config, at) => {
     if (!config.source) errors.required(`${at}.source`);
     else if (!SOURCES.includes(config.source)) errors.notSupported(`${at}.source`, config.source, SOURCES);
     validateReferences(config.requests, names, `${at}.requests`, errors);

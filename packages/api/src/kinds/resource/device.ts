@@ -15,12 +15,12 @@ import { validateTaints } from "./taints.ts";
 export type Device = Wire<k8s.V1Device>;
 type Attribute = Wire<k8s.V1DeviceAttribute>;
 
-const PROPERTIES_MAX = 32;
-const VALUES_MAX = 48;
-const VALUE_BYTES_MAX = 64;
-const COUNTERS_MAX = 32;
-const CONSUMED_SETS_MAX = 2;
-const BINDING_CONDITIONS_MAX = 4;
+const MAX_PROPERTIES = 32;
+const MAX_VALUES = 48;
+const MAX_VALUE_BYTES = 64;
+const MAX_COUNTERS = 32;
+const MAX_CONSUMED_SETS = 2;
+const MAX_BINDING_CONDITIONS = 4;
 const SEMVER =
   /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?$/;
 
@@ -29,11 +29,11 @@ export function validateDevice(device: Device, choosesNodes: boolean, field: str
   const { name, attributes = {}, capacity = {}, allowMultipleAllocations, taints = [], consumesCounters = [] } = device;
   dnsLabel(name, `${field}.name`, errors);
   const count = Object.keys(attributes).length + Object.keys(capacity).length;
-  if (count > PROPERTIES_MAX) {
-    errors.invalid(field, count, `the total number of attributes and capacities must not exceed ${PROPERTIES_MAX}`);
+  if (count > MAX_PROPERTIES) {
+    errors.invalid(field, count, `the total number of attributes and capacities must not exceed ${MAX_PROPERTIES}`);
   }
   const values = Object.keys(attributes).length;
-  if (values > VALUES_MAX) errors.invalid(field, values, `the total number of attribute values must not exceed ${VALUES_MAX}`);
+  if (values > MAX_VALUES) errors.invalid(field, values, `the total number of attribute values must not exceed ${MAX_VALUES}`);
   for (const [key, attribute] of Object.entries(attributes)) {
     attributeName(key, `${field}.attributes`, errors);
     validateAttribute(attribute, `${field}.attributes[${key}]`, errors);
@@ -51,7 +51,7 @@ export function validateDevice(device: Device, choosesNodes: boolean, field: str
     validateCounters(counters, `${at}.counters`, errors);
   };
   const bySet = ({ counterSet }: { counterSet: string }) => counterSet;
-  validateList(consumesCounters, `${field}.consumesCounters`, CONSUMED_SETS_MAX, errors, consumed, bySet);
+  validateList(consumesCounters, `${field}.consumesCounters`, MAX_CONSUMED_SETS, errors, consumed, bySet);
   validateNodes(device, choosesNodes, field, errors);
   validateBindingConditions(device, field, errors);
 }
@@ -59,17 +59,17 @@ export function validateDevice(device: Device, choosesNodes: boolean, field: str
 export function validateCounters(counters: Record<string, unknown> | undefined, field: string, errors: FieldErrors): void {
   const names = Object.keys(counters ?? {});
   if (names.length === 0) errors.required(field);
-  else if (names.length > COUNTERS_MAX) errors.tooMany(field, names.length, COUNTERS_MAX);
+  else if (names.length > MAX_COUNTERS) errors.tooMany(field, names.length, MAX_COUNTERS);
   else for (const name of names) dnsLabel(name, field, errors);
 }
 
 function validateAttribute(attribute: Attribute, field: string, errors: FieldErrors): void {
   const { string, version } = attribute;
-  if (byteLength(string ?? "") > VALUE_BYTES_MAX) errors.tooLong(`${field}.string`, VALUE_BYTES_MAX);
+  if (byteLength(string ?? "") > MAX_VALUE_BYTES) errors.tooLong(`${field}.string`, MAX_VALUE_BYTES);
   if (version !== undefined && !SEMVER.test(version)) {
     errors.invalid(`${field}.version`, version, "must be a string compatible with semver.org spec 2.0.0");
   }
-  if (byteLength(version ?? "") > VALUE_BYTES_MAX) errors.tooLong(`${field}.version`, VALUE_BYTES_MAX);
+  if (byteLength(version ?? "") > MAX_VALUE_BYTES) errors.tooLong(`${field}.version`, MAX_VALUE_BYTES);
   const values = Object.values(attribute).filter((value) => value !== undefined).length;
   if (values === 0) errors.invalid(field, "", "exactly one value must be specified");
   else if (values > 1) errors.invalid(field, internalForm("resource/v1.DeviceAttribute", attribute), "exactly one value must be specified");
@@ -107,7 +107,7 @@ export function validateBindingConditions(
   const check = (name: string, at: string) => errors.invalidEach(at, name, qualifiedNameErrors(name));
   const conditions = new Set(bindingConditions);
   const lists = Object.entries({ bindingConditions, bindingFailureConditions });
-  for (const [list, names] of lists) validateList(names, `${field}.${list}`, BINDING_CONDITIONS_MAX, errors, check);
+  for (const [list, names] of lists) validateList(names, `${field}.${list}`, MAX_BINDING_CONDITIONS, errors, check);
   for (const [list, names] of lists) {
     const repeated = repeatedIndexes(names);
     names.forEach((name, index) => {

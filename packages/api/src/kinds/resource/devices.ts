@@ -14,10 +14,10 @@ type OneRequest = Wire<k8s.V1ExactDeviceRequest> | Wire<k8s.V1DeviceSubRequest>;
 type Selector = Wire<k8s.V1DeviceSelector>;
 type Configuration = Wire<k8s.V1DeviceClassConfiguration>;
 
-export const ITEMS_MAX = 32;
-const ALTERNATIVES_MAX = 8;
-const EXPRESSION_BYTES_MAX = 10 * 1024;
-const DATA_BYTES_MAX = 10 * 1024;
+export const MAX_ITEMS = 32;
+const MAX_ALTERNATIVES = 8;
+const MAX_EXPRESSION_BYTES = 10 * 1024;
+const MAX_DATA_BYTES = 10 * 1024;
 const NOT_A_REQUEST = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 const EXACTLY_ONE = "exactly one of `exactly` or `firstAvailable` is required";
 
@@ -38,15 +38,15 @@ export function validateDeviceClaim(devices: DeviceClaim, field: string, errors:
   const { requests = [], constraints = [], config = [] } = devices;
   const names = requestNames(devices);
   const refer = (list: readonly string[] | undefined, at: string) => validateReferences(list, names, `${at}.requests`, errors);
-  validateList(requests, `${field}.requests`, ITEMS_MAX, errors, (request, at) => validateRequest(request, at, errors), byName);
-  validateList(constraints, `${field}.constraints`, ITEMS_MAX, errors, (constraint, at) => {
+  validateList(requests, `${field}.requests`, MAX_ITEMS, errors, (request, at) => validateRequest(request, at, errors), byName);
+  validateList(constraints, `${field}.constraints`, MAX_ITEMS, errors, (constraint, at) => {
     refer(constraint.requests, at);
     const { matchAttribute, distinctAttribute } = constraint;
     if (matchAttribute !== undefined) attributeName(matchAttribute, `${at}.matchAttribute`, errors, true);
     else if (distinctAttribute !== undefined) attributeName(distinctAttribute, `${at}.distinctAttribute`, errors, true);
     else errors.required(at, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set');
   });
-  validateList(config, `${field}.config`, ITEMS_MAX, errors, (one, at) => {
+  validateList(config, `${field}.config`, MAX_ITEMS, errors, (one, at) => {
     refer(one.requests, at);
     validateConfiguration(one, at, errors);
   });
@@ -59,7 +59,7 @@ export function validateReferences(
   field: string,
   errors: FieldErrors,
 ): void {
-  validateList(list ?? [], field, ITEMS_MAX, errors, (name, at) => validateReference(name, names, at, errors), byItself);
+  validateList(list ?? [], field, MAX_ITEMS, errors, (name, at) => validateReference(name, names, at, errors), byItself);
 }
 
 export function validateReference(name: string, names: ReadonlySet<string>, field: string, errors: FieldErrors): void {
@@ -87,7 +87,7 @@ function validateRequest({ name, exactly, firstAvailable = [] }: Request, field:
     dnsLabel(one.name, `${at}.name`, errors);
     validateOne(one, at, errors);
   };
-  validateList(firstAvailable, `${field}.firstAvailable`, ALTERNATIVES_MAX, errors, alternative, byName);
+  validateList(firstAvailable, `${field}.firstAvailable`, MAX_ALTERNATIVES, errors, alternative, byName);
 }
 
 function validateOne(request: OneRequest, field: string, errors: FieldErrors): void {
@@ -103,9 +103,9 @@ function validateOne(request: OneRequest, field: string, errors: FieldErrors): v
 
 /** Validates selectors, except for whether their expressions are valid CEL, which the API server does. */
 export function validateSelectors(selectors: readonly Selector[], field: string, errors: FieldErrors): void {
-  validateList(selectors, field, ITEMS_MAX, errors, ({ cel }, at) => {
+  validateList(selectors, field, MAX_ITEMS, errors, ({ cel }, at) => {
     if (!cel) errors.required(`${at}.cel`);
-    else if (byteLength(cel.expression ?? "") > EXPRESSION_BYTES_MAX) errors.tooLong(`${at}.cel.expression`, EXPRESSION_BYTES_MAX);
+    else if (byteLength(cel.expression ?? "") > MAX_EXPRESSION_BYTES) errors.tooLong(`${at}.cel.expression`, MAX_EXPRESSION_BYTES);
   });
 }
 
@@ -119,6 +119,6 @@ export function validateConfiguration({ opaque }: Configuration, field: string, 
 /** Validates opaque, driver-specific JSON. */
 export function validateDriverData(data: unknown, field: string, errors: FieldErrors): void {
   if (data === undefined || data === null) errors.required(field);
-  else if (byteLength(JSON.stringify(data)) > DATA_BYTES_MAX) errors.tooLong(field, DATA_BYTES_MAX);
+  else if (byteLength(JSON.stringify(data)) > MAX_DATA_BYTES) errors.tooLong(field, MAX_DATA_BYTES);
   else if (!isObject(data)) errors.invalid(field, "<value omitted>", "must be a valid JSON object");
 }

@@ -4,8 +4,8 @@ import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../names.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
 
-const POOL_BYTES_MAX = 253;
-const IDENTIFIER_BYTES_MAX = 32;
+const MAX_POOL_BYTES = 253;
+const MAX_IDENTIFIER_BYTES = 32;
 const C_IDENTIFIER = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const C_IDENTIFIER_RULE =
   "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')";
@@ -47,7 +47,7 @@ export function labelName(name: string | undefined, field: string, errors: Field
 
 export function poolName(name: string | undefined, field: string, errors: FieldErrors): void {
   if (!name) return errors.required(field);
-  if (byteLength(name) > POOL_BYTES_MAX) errors.tooLong(field, POOL_BYTES_MAX);
+  if (byteLength(name) > MAX_POOL_BYTES) errors.tooLong(field, MAX_POOL_BYTES);
   for (const part of name.split("/")) errors.invalidEach(field, part, dns1123SubdomainErrors(part));
 }
 
@@ -62,7 +62,7 @@ export function attributeName(name: string, field: string, errors: FieldErrors, 
   else if (second !== undefined) driverName(first, field, errors);
   if (!id && second !== undefined) errors.invalid(field, "", "the name must not be empty");
   else {
-    if (byteLength(id) > IDENTIFIER_BYTES_MAX) errors.tooLong(field, IDENTIFIER_BYTES_MAX);
+    if (byteLength(id) > MAX_IDENTIFIER_BYTES) errors.tooLong(field, MAX_IDENTIFIER_BYTES);
     if (!C_IDENTIFIER.test(id)) errors.invalid(field, id, C_IDENTIFIER_RULE);
   }
   if (full && second === undefined) errors.invalid(field, name, "a fully qualified name must be a domain and a name separated by a slash");

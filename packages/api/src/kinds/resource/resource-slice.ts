@@ -12,10 +12,10 @@ import { labelName, poolName, validateList } from "./lists.ts";
 import { stampTaints } from "./taints.ts";
 import { type ResourceSlice, ResourceSlices } from "./types.ts";
 
-const DEVICES_MAX = 128;
+const MAX_DEVICES = 128;
 /** Taints and counters take more space, so a slice can have fewer devices with them. */
-const LARGE_DEVICES_MAX = 64;
-const COUNTER_SETS_MAX = 8;
+const MAX_LARGE_DEVICES = 64;
+const MAX_COUNTER_SETS = 8;
 
 /** A list of devices in one pool, which their driver publishes. */
 export const resourceSlices = defineResource(ResourceSlices, {
@@ -30,8 +30,8 @@ export const resourceSlices = defineResource(ResourceSlices, {
     tracksGeneration: true,
     // Upstream compares the slices before it drops fields behind disabled feature gates.
     specChanged: ({ spec }, old) => !jsonEqual(spec, old.spec) || hasSentDisabledFields(spec),
-    prepareForCreate: (slice, { now_ms }) => stampTaints(slice, now_ms),
-    prepareForUpdate: (slice, _old, { now_ms }) => stampTaints(slice, now_ms),
+    prepareForCreate: (slice, { nowMs }) => stampTaints(slice, nowMs),
+    prepareForUpdate: (slice, _old, { nowMs }) => stampTaints(slice, nowMs),
     validate,
     warnings: ({ spec }) => upperCaseDriver(spec?.driver ?? ""),
     validateUpdate({ spec }, old, errors) {
@@ -87,10 +87,10 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
   const large = devices?.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length);
   const check = (device: Device, at: string) => validateDevice(device, perDeviceNodeSelection === true, at, errors);
   const byName = ({ name }: { name: string }) => name;
-  validateList(devices ?? [], "spec.devices", large ? LARGE_DEVICES_MAX : DEVICES_MAX, errors, check, byName);
+  validateList(devices ?? [], "spec.devices", large ? MAX_LARGE_DEVICES : MAX_DEVICES, errors, check, byName);
   const checkSet = ({ name, counters }: NonNullable<typeof sharedCounters>[number], at: string) => {
     labelName(name, `${at}.name`, errors);
     validateCounters(counters, `${at}.counters`, errors);
   };
-  validateList(sharedCounters ?? [], "spec.sharedCounters", COUNTER_SETS_MAX, errors, checkSet, byName);
+  validateList(sharedCounters ?? [], "spec.sharedCounters", MAX_COUNTER_SETS, errors, checkSet, byName);
 }

@@ -105,7 +105,7 @@ rejects("DeviceClass", [
 
 test("a taint gets the time at which it was added, and a toleration the operator Equal", () => {
   const object: any = make("ResourceSlice", slice({ taints: [{ key: "broken", effect: "NoExecute" }] }));
-  beforeCreate(defOf("ResourceSlice"), object, { ...context, now_ms: Date.UTC(2026, 0, 1) });
+  beforeCreate(defOf("ResourceSlice"), object, { ...context, nowMs: Date.UTC(2026, 0, 1) });
   assert.equal(object.spec.devices[0].taints[0].timeAdded, "2026-01-01T00:00:00Z");
   const tolerating = claim({ tolerations: [{ key: "broken", value: "x" }] });
   assert.deepEqual(createCauses("ResourceClaim", tolerating), []);

@@ -11,16 +11,16 @@ import type { ResourceSlice } from "./types.ts";
 type Taint = Wire<k8s.V1DeviceTaint>;
 type Toleration = Wire<k8s.V1DeviceToleration>;
 
-const TAINTS_MAX = 16;
+const MAX_TAINTS = 16;
 const EFFECTS = ["NoExecute", "NoSchedule", "None"];
 
 /** Sets timeAdded on taints that lack it. Tolerations with `tolerationSeconds` expire relative to it. */
-export function stampTaints({ spec }: ResourceSlice, now_ms: number): void {
-  for (const taint of (spec?.devices ?? []).flatMap(({ taints = [] }) => taints)) taint.timeAdded ??= rfc3339(now_ms);
+export function stampTaints({ spec }: ResourceSlice, nowMs: number): void {
+  for (const taint of (spec?.devices ?? []).flatMap(({ taints = [] }) => taints)) taint.timeAdded ??= rfc3339(nowMs);
 }
 
 export function validateTaints(taints: readonly Taint[], field: string, errors: FieldErrors): void {
-  validateList(taints, field, TAINTS_MAX, errors, ({ key, value, effect }, at) => {
+  validateList(taints, field, MAX_TAINTS, errors, ({ key, value, effect }, at) => {
     errors.invalidEach(`${at}.key`, key ?? "", qualifiedNameErrors(key ?? ""));
     if (value) errors.invalidEach(`${at}.value`, value, labelValueErrors(value));
     if (!effect) errors.required(`${at}.effect`);

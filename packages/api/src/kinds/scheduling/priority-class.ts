@@ -2,7 +2,7 @@ import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import { immutable, oneOf } from "../../validation/common.ts";
 import { type PriorityClass, PriorityClasses } from "./types.ts";
 
-const USER_MAX = 1_000_000_000;
+const MAX_USER = 1_000_000_000;
 const SYSTEM_PREFIX = "system-";
 /** The classes that every cluster has, with their values. */
 const SYSTEM: Record<string, number> = { "system-node-critical": 2_000_001_000, "system-cluster-critical": 2_000_000_000 };
@@ -29,7 +29,7 @@ export const priorityClasses = defineResource(PriorityClasses, {
         const problem = systemProblem(priority);
         const reserved = "priority class names with 'system-' prefix are reserved for system use only. error: ";
         if (problem !== undefined) errors.forbidden("metadata.name", reserved + problem);
-      } else if (value > USER_MAX) errors.forbidden("value", `maximum allowed value of a user defined priority is ${USER_MAX}`);
+      } else if (value > MAX_USER) errors.forbidden("value", `maximum allowed value of a user defined priority is ${MAX_USER}`);
       oneOf("preemptionPolicy", priority.preemptionPolicy, ["PreemptLowerPriority", "Never"], errors);
     },
     validateUpdate(priority, old, errors) {

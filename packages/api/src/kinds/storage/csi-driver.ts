@@ -3,11 +3,11 @@ import { jsonEqual } from "../../json-equal.ts";
 import { immutable, optionalOneOf } from "../../validation/common.ts";
 import { CSIDrivers } from "./types.ts";
 
-const TOKEN_MIN_SECONDS = 600;
-const LIMIT_PERIOD_MIN_SECONDS = 10;
+const MIN_TOKEN_SECONDS = 600;
+const MIN_LIMIT_PERIOD_SECONDS = 10;
 const TOKENS_IN_SECRETS =
   "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes";
-const TOKEN_MAX_SECONDS = 2 ** 32;
+const MAX_TOKEN_SECONDS = 2 ** 32;
 /** The name that upstream's messages have for the field attachRequired. */
 const ATTACH_REQUIRED = "spec.attachedRequired";
 
@@ -50,20 +50,20 @@ export const csiDrivers = defineResource(CSIDrivers, {
           return;
         }
         audiences.add(audience);
-        if (expirationSeconds !== undefined && expirationSeconds < TOKEN_MIN_SECONDS) {
+        if (expirationSeconds !== undefined && expirationSeconds < MIN_TOKEN_SECONDS) {
           errors.invalid(`${at}.expirationSeconds`, expirationSeconds, "may not specify a duration less than 10 minutes");
         }
-        if (expirationSeconds !== undefined && expirationSeconds > TOKEN_MAX_SECONDS) {
+        if (expirationSeconds !== undefined && expirationSeconds > MAX_TOKEN_SECONDS) {
           errors.invalid(`${at}.expirationSeconds`, expirationSeconds, "may not specify a duration larger than 2^32 seconds");
         }
       });
       for (const mode of spec?.volumeLifecycleModes ?? []) {
         optionalOneOf("spec.volumeLifecycleModes", mode, ["Persistent", "Ephemeral"], errors);
       }
-      const { nodeAllocatableUpdatePeriodSeconds: period_seconds, serviceAccountTokenInSecrets: inSecrets } = spec ?? {};
-      if (period_seconds !== undefined && period_seconds < LIMIT_PERIOD_MIN_SECONDS) {
-        const problem = `must be greater than or equal to ${LIMIT_PERIOD_MIN_SECONDS} seconds`;
-        errors.invalid("spec.nodeAllocatableUpdatePeriodSeconds", period_seconds, problem);
+      const { nodeAllocatableUpdatePeriodSeconds: periodSeconds, serviceAccountTokenInSecrets: inSecrets } = spec ?? {};
+      if (periodSeconds !== undefined && periodSeconds < MIN_LIMIT_PERIOD_SECONDS) {
+        const problem = `must be greater than or equal to ${MIN_LIMIT_PERIOD_SECONDS} seconds`;
+        errors.invalid("spec.nodeAllocatableUpdatePeriodSeconds", periodSeconds, problem);
       }
       if (inSecrets !== undefined && audiences.size === 0) {
         const problem = "serviceAccountTokenInSecrets is set but no tokenRequests are specified";

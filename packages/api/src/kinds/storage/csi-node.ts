@@ -8,7 +8,7 @@ import { FIELD_IMMUTABLE, nonNegative } from "../../validation/common.ts";
 import { csiDriverName } from "../core/pod-spec/validation/volume-sources.ts";
 import { type CSINode, CSINodes } from "./types.ts";
 
-const NODE_ID_BYTES_MAX = 256;
+const MAX_NODE_ID_BYTES = 256;
 
 export const csiNodes = defineResource(CSINodes, {
   table: [nameColumn(), column("Drivers", ({ spec }) => spec?.drivers?.length ?? 0, { type: "integer" }), ageColumn()],
@@ -34,8 +34,8 @@ function validate({ spec }: CSINode, errors: FieldErrors): void {
     const at = `spec.drivers[${index}]`;
     csiDriverName(driver.name, `${at}.name`, errors);
     if (!driver.nodeID) errors.required(`${at}.nodeID`);
-    else if (byteLength(driver.nodeID) > NODE_ID_BYTES_MAX) {
-      errors.invalid(`${at}.nodeID`, driver.nodeID, `must be ${NODE_ID_BYTES_MAX} characters or less`);
+    else if (byteLength(driver.nodeID) > MAX_NODE_ID_BYTES) {
+      errors.invalid(`${at}.nodeID`, driver.nodeID, `must be ${MAX_NODE_ID_BYTES} characters or less`);
     }
     nonNegative(`${at}.allocatable.count`, driver.allocatable?.count, errors);
     if (names.has(driver.name)) errors.duplicate(`${at}.name`, driver.name);

@@ -2,8 +2,8 @@
 import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, qualifiedNameErrors } from "../../names.ts";
 
-const COUNT_MAX = 512;
-const BYTES_MAX = 256 * 1024;
+const MAX_COUNT = 512;
+const MAX_BYTES = 256 * 1024;
 
 export function validateProvisioner(name: string | undefined, field: string, errors: FieldErrors): void {
   if (!name) errors.required(field);
@@ -12,9 +12,9 @@ export function validateProvisioner(name: string | undefined, field: string, err
 
 export function validateParameters(parameters: Record<string, string>, errors: FieldErrors): void {
   const entries = Object.entries(parameters);
-  if (entries.length > COUNT_MAX) return errors.tooLong("parameters", COUNT_MAX);
+  if (entries.length > MAX_COUNT) return errors.tooLong("parameters", MAX_COUNT);
   for (const [key] of entries) if (key === "") errors.invalid("parameters", key, "field can not be empty.");
-  if (entries.reduce((sum, [key, value]) => sum + byteLength(key) + byteLength(value), 0) > BYTES_MAX) {
-    errors.tooLong("parameters", BYTES_MAX);
+  if (entries.reduce((sum, [key, value]) => sum + byteLength(key) + byteLength(value), 0) > MAX_BYTES) {
+    errors.tooLong("parameters", MAX_BYTES);
   }
 }

@@ -8,8 +8,8 @@ import { defaultVolumeSources } from "../core/pod-spec/volume-source-defaults.ts
 import { type VolumeAttachment, VolumeAttachments } from "./types.ts";
 
 const ONE_SOURCE = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
-const METADATA_BYTES_MAX = 256 * 1024;
-const MESSAGE_BYTES_MAX = 1024;
+const MAX_METADATA_BYTES = 256 * 1024;
+const MAX_MESSAGE_BYTES = 1024;
 
 export const volumeAttachments = defineResource(VolumeAttachments, {
   subresources: [
@@ -51,12 +51,12 @@ function validateStatus(
   { attachmentMetadata = {}, ...status }: Partial<NonNullable<VolumeAttachment["status"]>> = {},
   errors: FieldErrors,
 ): void {
-  const size_bytes = Object.entries(attachmentMetadata).reduce((sum, [key, value]) => sum + byteLength(key) + byteLength(value), 0);
-  if (size_bytes > METADATA_BYTES_MAX) errors.tooLong("status.attachmentMetadata", METADATA_BYTES_MAX);
+  const sizeBytes = Object.entries(attachmentMetadata).reduce((sum, [key, value]) => sum + byteLength(key) + byteLength(value), 0);
+  if (sizeBytes > MAX_METADATA_BYTES) errors.tooLong("status.attachmentMetadata", MAX_METADATA_BYTES);
   for (const name of ["attachError", "detachError"] as const) {
     const { message = "", errorCode = 0 } = status[name] ?? {};
     // The limit that upstream's message names is not the one for this field.
-    if (byteLength(message) > MESSAGE_BYTES_MAX) errors.tooLong(`status.${name}.message`, METADATA_BYTES_MAX);
+    if (byteLength(message) > MAX_MESSAGE_BYTES) errors.tooLong(`status.${name}.message`, MAX_METADATA_BYTES);
     if (errorCode < 0) errors.invalid(`status.${name}.errorCode`, errorCode, "must be between 0 and 2147483647, inclusive");
   }
 }

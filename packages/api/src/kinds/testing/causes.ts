@@ -11,7 +11,7 @@ import type { KubeObject } from "../../types.ts";
 export type Tree = Record<string, unknown>;
 
 const definitions = builtinDefinitions();
-export const context: WriteContext = { now_ms: 0, newUid: () => "uid-1", randomSuffix: () => "xxxxx", namespace: "default" };
+export const context: WriteContext = { nowMs: 0, newUid: () => "uid-1", randomSuffix: () => "xxxxx", namespace: "default" };
 
 export const defOf = (kind: string): ResourceDefinition => definitions.all().findLast((def) => def.kind === kind)!;
 

@@ -10,7 +10,7 @@ export interface MatchCondition {
 export type Verdict = "match" | "no match" | { error: string };
 
 /** Maximum cost of all conditions of one webhook or policy together (upstream's RuntimeCELCostBudgetMatchConditions). */
-const CONDITIONS_COST_MAX = 2_500_000;
+const MAX_CONDITIONS_COST = 2_500_000;
 
 /** The match conditions of a webhook or policy (KEP-3716). They are compiled when they are first needed. */
 export class MatchConditions {
@@ -32,7 +32,7 @@ export class MatchConditions {
     if (this.empty) return "match";
     this.programs ??= this.conditions.map(({ expression = "" }) => this.compile(expression));
     const values = bindings();
-    const budget: Budget = { left: CONDITIONS_COST_MAX };
+    const budget: Budget = { left: MAX_CONDITIONS_COST };
     const errors: string[] = [];
     for (const compiled of this.programs) {
       try {

@@ -7,11 +7,11 @@ import { type AdmissionPlugin, isPod } from "../plugin.ts";
 export function defaultTolerationSeconds({
   tolerations,
 }: {
-  tolerations: { notReady_seconds: number; unreachable_seconds: number };
+  tolerations: { notReadySeconds: number; unreachableSeconds: number };
 }): AdmissionPlugin {
   const taints = [
-    ["node.kubernetes.io/not-ready", tolerations.notReady_seconds],
-    ["node.kubernetes.io/unreachable", tolerations.unreachable_seconds],
+    ["node.kubernetes.io/not-ready", tolerations.notReadySeconds],
+    ["node.kubernetes.io/unreachable", tolerations.unreachableSeconds],
   ] as const;
   return {
     name: "DefaultTolerationSeconds",

@@ -34,7 +34,7 @@ import { taintNodesByCondition } from "./taint-nodes-by-condition.ts";
 
 export interface AdmissionDeps extends WebhookDeps {
   store: EtcdStore;
-  tolerations: { notReady_seconds: number; unreachable_seconds: number };
+  tolerations: { notReadySeconds: number; unreachableSeconds: number };
   /** From the file of --admission-control-config-file. */
   settings: { podSecurity: PodSecuritySettings } | undefined;
 }

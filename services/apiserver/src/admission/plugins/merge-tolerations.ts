@@ -3,13 +3,13 @@ import type { PodSpec } from "@flotilla/api";
 type Toleration = NonNullable<PodSpec["tolerations"]>[number];
 
 /** Merging is quadratic, so longer lists are only deduplicated. */
-const COMPARED_MAX = 500;
+const MAX_COMPARED = 500;
 
 /** Merges two lists, dropping each toleration that another one subsumes. */
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
   const byText = new Map([...first, ...second].map((one) => [textOf(one), { ...one }]));
   const all = [...byText.values()];
-  if (all.length > COMPARED_MAX) return all;
+  if (all.length > MAX_COMPARED) return all;
   const kept: Toleration[] = [];
   for (const [index, one] of all.entries()) {
     if (![...kept, ...all.slice(index + 1)].some((other) => isSuperset(other, one))) kept.push(one);

@@ -11,7 +11,7 @@ import { templateOf, templatePath } from "./templates.ts";
 /** Subresources of pods that don't change the pod's spec. */
 const IGNORED_SUBRESOURCES = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
 /** At most this many existing pods are checked when a namespace gets a stricter level. */
-const CHECKED_PODS_MAX = 3_000;
+const MAX_CHECKED_PODS = 3_000;
 const AUDIT = "pod-security.kubernetes.io/";
 
 /**
@@ -105,7 +105,7 @@ const mayRejectMore = (next: LevelVersion, old: LevelVersion): boolean =>
 /** Returns warnings about existing pods that violate the new level. Pods with the same violations share a line. */
 function existingViolations(store: CacheReader, { exemptions }: PodSecuritySettings, namespace: string, level: LevelVersion): string[] {
   const byReason = new Map<string, string[]>();
-  for (const pod of cachedObjects(store, "pods", namespace).slice(0, CHECKED_PODS_MAX)) {
+  for (const pod of cachedObjects(store, "pods", namespace).slice(0, MAX_CHECKED_PODS)) {
     if (exemptions.runtimeClasses.includes(pod.spec?.runtimeClassName ?? "")) continue;
     const findings = findViolations(level, pod as Subject);
     if (findings.length === 0) continue;

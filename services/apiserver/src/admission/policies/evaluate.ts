@@ -3,9 +3,9 @@ import type { Compiled } from "@flotilla/kube-cel";
 import type { CompiledMatch, CompiledValidation, Validation } from "./compiled.ts";
 
 /** Maximum cost of a policy's expressions for one object and one parameter (upstream's RuntimeCELCostBudget). */
-const POLICY_COST_MAX = 10_000_000;
-const MESSAGE_BYTES_MAX = 5 * 1024;
-const ANNOTATION_LENGTH_MAX = 10 * 1024;
+const MAX_POLICY_COST = 10_000_000;
+const MAX_MESSAGE_BYTES = 5 * 1024;
+const MAX_ANNOTATION_LENGTH = 10 * 1024;
 
 /** A validation that is false, or couldn't be evaluated. */
 export interface Failure {
@@ -26,7 +26,7 @@ export interface Findings {
 /** Evaluates all validations of a policy for one object and one parameter. */
 export function evaluatePolicy(policy: CompiledValidation, activation: Record<string, unknown>): Findings {
   try {
-    return findingsOf(policy, activation, { left: POLICY_COST_MAX });
+    return findingsOf(policy, activation, { left: MAX_POLICY_COST });
   } catch (error) {
     if (!(error instanceof CostBudgetError)) throw error;
     return { failures: [{ index: -1, message: error.message, reason: undefined, errored: true }], annotations: [] };
@@ -39,7 +39,7 @@ export function evaluatePolicy(policy: CompiledValidation, activation: Record<st
  */
 export function evaluatePatch(policy: CompiledMatch, patch: Compiled, activation: Record<string, unknown>): Value {
   if ("error" in patch) throw new Error(patch.error);
-  const budget: Budget = { left: POLICY_COST_MAX };
+  const budget: Budget = { left: MAX_POLICY_COST };
   try {
     return run(patch, withVariables(policy, activation, budget), budget);
   } catch (error) {
@@ -64,7 +64,7 @@ function findingsOf(policy: CompiledValidation, activation: Record<string, unkno
   for (const { key, value } of policy.auditAnnotations) {
     try {
       const found = run(value, bindings, budget);
-      if (typeof found === "string" && found.trim() !== "") annotations.push({ key, value: found.trim().slice(0, ANNOTATION_LENGTH_MAX) });
+      if (typeof found === "string" && found.trim() !== "") annotations.push({ key, value: found.trim().slice(0, MAX_ANNOTATION_LENGTH) });
     } catch (error) {
       if (error instanceof CostBudgetError) throw error;
       failures.push({ index: -1, message: failed(value, error), reason: undefined, errored: true, denies: true });
@@ -119,7 +119,7 @@ function messageOf({ check, message, messageExpression }: Validation, bindings: 
     try {
       const result = run(messageExpression, bindings, budget);
       const text = typeof result === "string" ? result.trim() : "";
-      if (text !== "" && !text.includes("\n") && text.length <= MESSAGE_BYTES_MAX) return text;
+      if (text !== "" && !text.includes("\n") && text.length <= MAX_MESSAGE_BYTES) return text;
     } catch {
       // An error in messageExpression isn't reported to the client, as in upstream. The next best message is used.
     }

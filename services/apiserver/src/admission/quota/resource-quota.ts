@@ -83,7 +83,7 @@ function chargesOf(
   quotas: readonly Stored<ResourceQuota>[],
   object: KubeObject,
   old: KubeObject | undefined,
-  now_ms: number,
+  nowMs: number,
   devices: DeviceObjects,
 ): Charge[] {
   const { definition, name } = attributes;
@@ -99,10 +99,10 @@ function chargesOf(
     matching.push({ quota, names });
   }
   if (matching.length === 0) return [];
-  const usage = quotaUsage(target, object, now_ms, devices);
+  const usage = quotaUsage(target, object, nowMs, devices);
   const negative = negativeNames(usage);
   if (negative.length > 0) throw forbidden(definition, name, `quota usage is negative for resource(s): ${negative.join(",")}`);
-  const before = old ? quotaUsage(target, old, now_ms, devices) : {};
+  const before = old ? quotaUsage(target, old, nowMs, devices) : {};
   return matching
     .map(({ quota, names }) => {
       // If the old object was outside of the quota's scope, it hasn't been charged to this quota yet.

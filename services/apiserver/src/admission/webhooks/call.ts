@@ -50,7 +50,7 @@ export async function callWebhook(
   if (attributes.dryRun && webhook.sideEffects !== "None" && webhook.sideEffects !== "NoneOnDryRun") {
     throw apiError("BadRequest", `admission webhook ${JSON.stringify(name)} does not support dry run`);
   }
-  const started_ms = clock.monotonic();
+  const startedMs = clock.monotonic();
   let response: AdmissionResponse;
   try {
     const { view } = versioned;
@@ -60,7 +60,7 @@ export async function callWebhook(
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     const failure = `failed calling webhook ${JSON.stringify(name)}: ${error.message}`;
-    metrics.observe(name, type, operation, !ignore, (clock.monotonic() - started_ms) / 1000);
+    metrics.observe(name, type, operation, !ignore, (clock.monotonic() - startedMs) / 1000);
     if (ignore) {
       metrics.failOpen(name, type);
       annotateFailedOpen(attributes, invocation);
@@ -70,7 +70,7 @@ export async function callWebhook(
     metrics.reject(name, type, operation, "calling_webhook_error", 500);
     throw internalError(failure);
   }
-  metrics.observe(name, type, operation, !response.allowed, (clock.monotonic() - started_ms) / 1000);
+  metrics.observe(name, type, operation, !response.allowed, (clock.monotonic() - startedMs) / 1000);
   attributes.warnings.push(...response.warnings);
   annotateResponse(attributes, invocation, response.auditAnnotations);
   if (!response.allowed) {
@@ -83,11 +83,11 @@ export async function callWebhook(
 
 /** Runs calls of webhooks, and excludes the time that they take from the request's latency SLI. */
 export async function excludeFromSli<T>({ clock }: WebhookDeps, { attributes }: Subject, calls: () => Promise<T>): Promise<T> {
-  const started_ms = clock.monotonic();
+  const startedMs = clock.monotonic();
   try {
     return await calls();
   } finally {
-    if (attributes.stats) attributes.stats.waited_ms += clock.monotonic() - started_ms;
+    if (attributes.stats) attributes.stats.waitedMs += clock.monotonic() - startedMs;
   }
 }
 
@@ -103,7 +103,7 @@ async function postReview(
   const version = webhook.admissionReviewVersions.find((known): known is ReviewVersion => known === "v1" || known === "v1beta1");
   if (!version) throw new WebhookError("response", "webhook does not accept known AdmissionReview versions (v1, v1beta1)");
   const uid = uuid(deps.random);
-  const timeout_ms = (webhook.timeoutSeconds ?? TIMEOUT_DEFAULT_SECONDS) * 1000;
-  const response = await deps.webhooks.post(webhook.clientConfig, reviewBody(version, uid, request), timeout_ms);
+  const timeoutMs = (webhook.timeoutSeconds ?? TIMEOUT_DEFAULT_SECONDS) * 1000;
+  const response = await deps.webhooks.post(webhook.clientConfig, reviewBody(version, uid, request), timeoutMs);
   return readReview(version, uid, type === "admit", response);
 }

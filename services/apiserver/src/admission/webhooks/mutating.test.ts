@@ -59,7 +59,7 @@ test("each request calls a webhook once, whether it writes a pod, evicts it or d
 });
 
 test("the time of a webhook is reported, so that the latency SLI can exclude it", async () => {
-  const stats = { waited_ms: 0, isThrottled: false };
+  const stats = { waitedMs: 0, isThrottled: false };
   await calls("CREATE", "", stats);
-  assert.equal(stats.waited_ms, 250);
+  assert.equal(stats.waitedMs, 250);
 });

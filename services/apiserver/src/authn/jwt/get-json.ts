@@ -3,7 +3,7 @@ import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { GetJson } from "./issuer.ts";
 
 const TIMEOUT_MS = 30_000;
-const BYTES_MAX = 10 * 1024 * 1024;
+const MAX_BYTES = 10 * 1024 * 1024;
 
 /** Gets a JSON document over HTTPS. */
 export const getJson: GetJson = async (url, certificateAuthority) => {
@@ -11,11 +11,11 @@ export const getJson: GetJson = async (url, certificateAuthority) => {
   const http = createNodeHttp(origin, { ca: certificateAuthority });
   try {
     const headers = { accept: "application/json" };
-    const { status, body } = await http.request({ method: "GET", path: pathname + search, headers, timeout_ms: TIMEOUT_MS });
+    const { status, body } = await http.request({ method: "GET", path: pathname + search, headers, timeoutMs: TIMEOUT_MS });
     const chunks: Uint8Array[] = [];
     let size = 0;
     for await (const chunk of body) {
-      if ((size += chunk.length) > BYTES_MAX) throw new Error(`the response is longer than ${BYTES_MAX} bytes`);
+      if ((size += chunk.length) > MAX_BYTES) throw new Error(`the response is longer than ${MAX_BYTES} bytes`);
       chunks.push(chunk);
     }
     if (status !== 200) throw new Error(`status ${status}`);

@@ -15,7 +15,7 @@ const HEAD = "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfig
 
 /** Starts an OpenID issuer with one key, which `rotate` replaces. */
 async function startIssuer(t: TestContext) {
-  const env = { now_ms: Date.now(), random: systemRandom };
+  const env = { nowMs: Date.now(), random: systemRandom };
   const signer = createCa("issuers", env);
   const { cert, key } = issue(signer, { subject: { commonName: "i" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
   let current: { privateKey: KeyObject; publicKey: KeyObject };

@@ -9,7 +9,7 @@ const DELETED_LEEWAY_MS = 60_000;
 type BoundKind = "nodes" | "pods" | "secrets" | "serviceaccounts";
 
 /** Returns the user of a TokenRequest token, or undefined if an object to which it is bound no longer exists (KEP-1205). */
-export function boundUser(store: Pick<CacheReader, "cache">, claims: Claims, now_ms: number): User | undefined {
+export function boundUser(store: Pick<CacheReader, "cache">, claims: Claims, nowMs: number): User | undefined {
   const bound = claims["kubernetes.io"];
   if (!bound?.namespace || !bound.serviceaccount) return undefined;
   const { namespace, serviceaccount, pod, secret, node } = bound;
@@ -17,7 +17,7 @@ export function boundUser(store: Pick<CacheReader, "cache">, claims: Claims, now
   const exists = (resource: BoundKind, within: string, { name, uid }: Reference): boolean => {
     const metadata = cachedObject(store, resource, within, name)?.metadata;
     if (!metadata || metadata.uid !== uid) return false;
-    return metadata.deletionTimestamp === undefined || Date.parse(metadata.deletionTimestamp) + DELETED_LEEWAY_MS >= now_ms;
+    return metadata.deletionTimestamp === undefined || Date.parse(metadata.deletionTimestamp) + DELETED_LEEWAY_MS >= nowMs;
   };
   if (!exists("serviceaccounts", namespace, serviceaccount)) return undefined;
   if (secret && !exists("secrets", namespace, secret)) return undefined;

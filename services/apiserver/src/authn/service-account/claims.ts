@@ -36,20 +36,20 @@ export interface TokenSpec {
   namespace: string;
   serviceAccount: Reference;
   audiences: string[];
-  expiration_seconds: number;
+  expirationSeconds: number;
   /** When the client should replace the token, if that is before it expires. */
-  warnAfter_seconds?: number | undefined;
+  warnAfterSeconds?: number | undefined;
   pod?: Reference | undefined;
   secret?: Reference | undefined;
   node?: Reference | undefined;
 }
 
-export function claimsOf(spec: TokenSpec, issuer: string, now_ms: number, random: Random): Claims & { jti: string } {
-  const now = Math.floor(now_ms / 1000);
-  const { namespace, serviceAccount, pod, secret, node, warnAfter_seconds } = spec;
+export function claimsOf(spec: TokenSpec, issuer: string, nowMs: number, random: Random): Claims & { jti: string } {
+  const now = Math.floor(nowMs / 1000);
+  const { namespace, serviceAccount, pod, secret, node, warnAfterSeconds } = spec;
   return {
     aud: spec.audiences,
-    exp: now + spec.expiration_seconds,
+    exp: now + spec.expirationSeconds,
     iat: now,
     iss: issuer,
     jti: uuid(random),
@@ -59,7 +59,7 @@ export function claimsOf(spec: TokenSpec, issuer: string, now_ms: number, random
       ...(pod ? { pod } : {}),
       ...(secret ? { secret } : {}),
       serviceaccount: serviceAccount,
-      ...(warnAfter_seconds === undefined ? {} : { warnafter: now + warnAfter_seconds }),
+      ...(warnAfterSeconds === undefined ? {} : { warnafter: now + warnAfterSeconds }),
     },
     nbf: now,
     sub: `system:serviceaccount:${namespace}:${serviceAccount.name}`,

@@ -4,7 +4,7 @@ import type { User } from "../../request/call.ts";
 import type { AuthenticationOutput } from "../authenticator.ts";
 import { tokenFixture } from "./testing/fixture.ts";
 
-const SPEC = { namespace: "ns", serviceAccount: { name: "default", uid: "a1" }, audiences: ["api"], expiration_seconds: 3600 };
+const SPEC = { namespace: "ns", serviceAccount: { name: "default", uid: "a1" }, audiences: ["api"], expirationSeconds: 3600 };
 const POD = { name: "web", uid: "p1" };
 const NODE = { name: "w1", uid: "n1" };
 
@@ -66,7 +66,7 @@ test("the user of a token has its ID, its pod and its node as extra fields", asy
 test("a stale token is accepted, annotated in the audit log and counted", async () => {
   const { make, send, clock, registry } = tokenFixture();
   const tokens = make();
-  const { token } = await tokens.issue({ ...SPEC, pod: POD, expiration_seconds: 100_000, warnAfter_seconds: 3607 });
+  const { token } = await tokens.issue({ ...SPEC, pod: POD, expirationSeconds: 100_000, warnAfterSeconds: 3607 });
   const counted = async () => {
     const values = await Promise.all(
       ["valid", "stale"].map((kind) => registry.getSingleMetric(`serviceaccount_${kind}_tokens_total`)!.get()),

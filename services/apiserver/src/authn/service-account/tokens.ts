@@ -10,7 +10,7 @@ import { signingKey, type TokenKey, verifyingKey } from "./keys.ts";
 import { acceptLegacy, findLegacy } from "./legacy.ts";
 import type { TokenMetrics } from "./metrics.ts";
 
-const VERIFIED_MAX = 5_000;
+const MAX_VERIFIED = 5_000;
 /** Tolerated clock skew between nodes. */
 const LEEWAY_SECONDS = 60;
 
@@ -107,7 +107,7 @@ export class ServiceAccountTokens {
         if (!payload) continue;
         const claims = readJson<Claims>(Buffer.from(payload).toString());
         if (!this.issuers.includes(claims.iss) && claims.iss !== LEGACY_ISSUER) return undefined;
-        if (this.verified.size >= VERIFIED_MAX) this.verified.clear();
+        if (this.verified.size >= MAX_VERIFIED) this.verified.clear();
         this.verified.set(token, claims);
         return claims;
       }
@@ -122,9 +122,9 @@ export class ServiceAccountTokens {
     const user = await this.find(() => boundUser(store, claims, clock.now()));
     const warnAfter = claims["kubernetes.io"]?.warnafter;
     if (!user || !warnAfter) return user;
-    const late_seconds = Math.floor(clock.now() / 1000) - warnAfter;
-    if (late_seconds > 0) {
-      const text = `subject: ${claims.sub}, seconds after warning threshold: ${late_seconds}`;
+    const lateSeconds = Math.floor(clock.now() / 1000) - warnAfter;
+    if (lateSeconds > 0) {
+      const text = `subject: ${claims.sub}, seconds after warning threshold: ${lateSeconds}`;
       output.annotations["authentication.k8s.io/stale-token"] = text;
       metrics.stale.inc();
     } else metrics.valid.inc();

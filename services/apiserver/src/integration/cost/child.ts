@@ -5,21 +5,21 @@ import { readJson } from "@flotilla/base";
 import { measure } from "./measure.ts";
 import { inputOf, search } from "./search.ts";
 
-const memory_mb = (field: string): number =>
+const memoryMb = (field: string): number =>
   Math.round(Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync("/proc/self/status", "utf8"))![1]) / 1024);
 
-async function measureWithMemory(id: string, size_bytes: number): Promise<object> {
+async function measureWithMemory(id: string, sizeBytes: number): Promise<object> {
   const input = inputOf(id);
   // Warm up the JIT, as in a running server.
   await measure(input, 16 * 1024);
-  let before_mb = 0;
-  const cost = await measure(input, size_bytes, () => {
+  let beforeMb = 0;
+  const cost = await measure(input, sizeBytes, () => {
     globalThis.gc?.();
     // This resets the peak to the current size (Linux only).
     writeFileSync("/proc/self/clear_refs", "5");
-    before_mb = memory_mb("VmRSS");
+    beforeMb = memoryMb("VmRSS");
   });
-  return { id, name: input.name, ...cost, memory_mb: memory_mb("VmHWM") - before_mb };
+  return { id, name: input.name, ...cost, memoryMb: memoryMb("VmHWM") - beforeMb };
 }
 
 const [command, first = "", second] = process.argv.slice(2);

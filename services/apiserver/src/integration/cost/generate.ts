@@ -102,11 +102,11 @@ function filler(random: Random, { field, path }: Site, strings: string): { name:
   const fraction = pick(random, [0, 0.1, 0.3]);
   const include = (inner: Field) => chosen.get(inner) ?? chosen.set(inner, random.next() < fraction).get(inner)!;
   const item = (index: number) => itemOf(field, ITEM_STRINGS[strings]!(index), index, include);
-  const item_bytes = JSON.stringify(item(50_000)).length + 1;
+  const itemBytes = JSON.stringify(item(50_000)).length + 1;
   const entry = (index: number) => (field.container === "map" ? item(index) : [item(index)]);
   return {
     name: `${path.join(".")} = ${JSON.stringify(item(1)).slice(0, 100)}…`,
-    fill: (size) => (field.container === "list" ? times(size / item_bytes, item) : mapOf(size / (item_bytes + 10), entry)),
+    fill: (size) => (field.container === "list" ? times(size / itemBytes, item) : mapOf(size / (itemBytes + 10), entry)),
   };
 }
 

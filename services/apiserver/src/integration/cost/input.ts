@@ -8,7 +8,7 @@ export interface Request {
 }
 
 /** Returns requests of about this size. Only the last is measured; the others create the objects that it needs. */
-export type Build = (size_bytes: number) => Request[];
+export type Build = (sizeBytes: number) => Request[];
 
 /** One pattern of hostile input, at any size. */
 export interface Input {
@@ -36,4 +36,4 @@ export const mapOf = (count: number, value: (index: number) => unknown): Record<
   Object.fromEntries(times(count, (index) => [nameOf(index), value(index)]));
 
 /** Repeats the unit until it has about this size. */
-export const pump = (unit: string, size_bytes: number): string => unit.repeat(Math.max(1, size_bytes / unit.length));
+export const pump = (unit: string, sizeBytes: number): string => unit.repeat(Math.max(1, sizeBytes / unit.length));

@@ -20,18 +20,18 @@ import { withDeviceChecks } from "../../validation/device-checks.ts";
 import { type Input, MEDIA, type Request } from "./input.ts";
 
 export interface Cost {
-  size_bytes: number;
+  sizeBytes: number;
   /** CPU time of the main thread, so that other load on the host matters little. */
-  cpu_ms: number;
+  cpuMs: number;
   /** The longest stretch of that time in which no other request could run. */
-  block_ms: number;
+  blockMs: number;
   code: number;
   /** The stack of an error that the server didn't expect. */
   bug?: string;
 }
 
 /** etcd's default limit. */
-const STORED_BYTES_MAX = 1.5 * 1024 * 1024;
+const MAX_STORED_BYTES = 1.5 * 1024 * 1024;
 
 /** The custom resource Thing has a free-form `spec`, and a `checked` field with a schema and rules. */
 export const THINGS = "/apis/example.com/v1/namespaces/ns/things";
@@ -52,7 +52,7 @@ const THING_SCHEMA = {
   },
 };
 
-function cpuTime_ms(): number {
+function cpuTimeMs(): number {
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1000;
 }
@@ -63,10 +63,10 @@ function createServerContext(): ServerContext {
   store.seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } });
   const swap = store.swap.bind(store);
   store.swap = async (key, revision, value, ...rest) => {
-    if (value.length > STORED_BYTES_MAX) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
+    if (value.length > MAX_STORED_BYTES) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
     return swap(key, revision, value, ...rest);
   };
-  clock.monotonic = cpuTime_ms;
+  clock.monotonic = cpuTimeMs;
   const devices = { namespaceOf: () => undefined, authorize: ctx.authorizer.authorize };
   const definitions = builtinDefinitions((each) => withDeviceChecks(withExpressionChecks(withRuleChecks(each)), devices));
   const names = { plural: "things", singular: "thing", kind: "Thing", listKind: "ThingList" };
@@ -95,7 +95,7 @@ async function serve(ctx: ServerContext, request: Request, body: Uint8Array): Pr
   try {
     // The registry reads no other fields of a call.
     const reply = await dispatch(ctx, new Map(), call as unknown as Call);
-    const options = { format: negotiate(request.accept, false), includeObject: null, now_ms: 0 };
+    const options = { format: negotiate(request.accept, false), includeObject: null, nowMs: 0 };
     if (reply.type === "object" || reply.type === "list") await render(reply, options);
     return { code: 200 };
   } catch (error) {
@@ -112,21 +112,21 @@ async function serve(ctx: ServerContext, request: Request, body: Uint8Array): Pr
 const bytesOf = ({ body = "" }: Request): Uint8Array => (typeof body === "string" ? Buffer.from(body) : body);
 
 /** @param onReady is called when only the measured request is left */
-export async function measure({ build }: Input, size_bytes: number, onReady?: () => void): Promise<Cost> {
+export async function measure({ build }: Input, sizeBytes: number, onReady?: () => void): Promise<Cost> {
   const ctx = createServerContext();
-  const requests = build(size_bytes);
+  const requests = build(sizeBytes);
   const request = requests.pop()!;
   for (const earlier of requests.splice(0)) await serve(ctx, earlier, bytesOf(earlier));
   const body = bytesOf(request);
   onReady?.();
-  const start_ms = cpuTime_ms();
-  let tick_ms = start_ms;
-  let block_ms = 0;
+  const startMs = cpuTimeMs();
+  let tickMs = startMs;
+  let blockMs = 0;
   let next: NodeJS.Immediate | undefined;
   const onTick = () => {
-    const now_ms = cpuTime_ms();
-    block_ms = Math.max(block_ms, now_ms - tick_ms);
-    tick_ms = now_ms;
+    const nowMs = cpuTimeMs();
+    blockMs = Math.max(blockMs, nowMs - tickMs);
+    tickMs = nowMs;
     next = setImmediate(onTick);
   };
   onTick();
@@ -135,9 +135,9 @@ export async function measure({ build }: Input, size_bytes: number, onReady?: ()
   onTick();
   clearImmediate(next);
   return {
-    size_bytes: body.length + request.uri.length,
-    cpu_ms: Math.round(tick_ms - start_ms),
-    block_ms: Math.round(block_ms),
+    sizeBytes: body.length + request.uri.length,
+    cpuMs: Math.round(tickMs - startMs),
+    blockMs: Math.round(blockMs),
     ...outcome,
   };
 }

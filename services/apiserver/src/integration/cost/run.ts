@@ -16,4 +16,4 @@ async function run<T>(...args: string[]): Promise<T> {
 export const runSearch = (plan: Plan): Promise<Finding[]> => run("search", JSON.stringify(plan));
 
 /** Measures one input in a new process, including how much it adds to the peak of resident memory. */
-export const runOne = (id: string, size_bytes: number): Promise<Finding & { memory_mb: number }> => run("measure", id, String(size_bytes));
+export const runOne = (id: string, sizeBytes: number): Promise<Finding & { memoryMb: number }> => run("measure", id, String(sizeBytes));

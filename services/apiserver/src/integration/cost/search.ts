@@ -12,7 +12,7 @@ export interface Plan {
   /** How many random inputs are tried besides the known attacks. */
   count: number;
   /** One size for each round, in ascending order. */
-  sizes_bytes: number[];
+  sizesBytes: number[];
 }
 
 /** What an input costs at one size. */
@@ -25,18 +25,18 @@ export interface Finding extends Cost {
 export const inputOf = (id: string): Input => attacks.find(({ name }) => name === id) ?? generate(Number(id));
 
 /** Returns a finding for each input and round. */
-export async function search({ firstSeed, count, sizes_bytes }: Plan): Promise<Finding[]> {
+export async function search({ firstSeed, count, sizesBytes }: Plan): Promise<Finding[]> {
   const findings: Finding[] = [];
   let ids = [...attacks.map(({ name }) => name), ...Array.from({ length: count }, (_, index) => String(firstSeed + index))];
-  for (const size_bytes of sizes_bytes) {
+  for (const sizeBytes of sizesBytes) {
     const round: Finding[] = [];
     for (const id of ids) {
       const input = inputOf(id);
-      round.push({ id, name: input.name, ...(await measure(input, size_bytes)) });
+      round.push({ id, name: input.name, ...(await measure(input, sizeBytes)) });
     }
     findings.push(...round);
     // The cost of fixed-size inputs can't grow any further.
-    const growing = round.filter((finding) => finding.size_bytes > size_bytes / 32).sort((a, b) => b.cpu_ms - a.cpu_ms);
+    const growing = round.filter((finding) => finding.sizeBytes > sizeBytes / 32).sort((a, b) => b.cpuMs - a.cpuMs);
     ids = growing.slice(0, Math.ceil(ids.length / 4)).map(({ id }) => id);
   }
   return findings;

@@ -6,7 +6,7 @@ import type { ApiResponse } from "./compare.ts";
 import type { Step } from "./sequences.ts";
 
 /** On a busy host, upstream's server is slow to become ready. */
-const READY_ATTEMPTS_MAX = 3_000;
+const MAX_READY_ATTEMPTS = 3_000;
 
 /** Placeholder for the body if the server closed the connection without a response. */
 export const NO_RESPONSE = "no answer";
@@ -51,7 +51,7 @@ export class Client {
   }
 
   async ready(): Promise<void> {
-    for (let attempt = 0; attempt < READY_ATTEMPTS_MAX; attempt++) {
+    for (let attempt = 0; attempt < MAX_READY_ATTEMPTS; attempt++) {
       const status = await this.send({ method: "GET", path: "/readyz" }).then(
         (reply) => reply.status,
         () => 0,

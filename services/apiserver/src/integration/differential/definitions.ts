@@ -5,7 +5,7 @@ import type { CreatedObject } from "./cases.ts";
 import type { Client } from "./client.ts";
 
 const PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-const ATTEMPTS_MAX = 200;
+const MAX_ATTEMPTS = 200;
 
 /** Returns a definition that uses many features of schemas, and some objects of its kind. */
 export const customObjects = (): CreatedObject[] =>
@@ -24,7 +24,7 @@ const has = (list: readonly { name: string }[], expected: string): boolean => li
 async function served(server: Client, { metadata, spec }: CreatedObject): Promise<void> {
   const { group, names, versions } = spec as { group: string; names: { plural: string }; versions: { name: string; served: boolean }[] };
   const version = versions.find((each) => each.served)?.name;
-  for (let attempt = 0; version !== undefined && attempt < ATTEMPTS_MAX; attempt++) {
+  for (let attempt = 0; version !== undefined && attempt < MAX_ATTEMPTS; attempt++) {
     const get = async <T>(path: string) => ((await server.send({ method: "GET", path })).body ?? {}) as T;
     const { groups = [] } = await get<{ groups?: { name: string }[] }>("/apis");
     const { resources = [] } = await get<{ resources?: { name: string }[] }>(`/apis/${group}/${version}`);

@@ -11,7 +11,7 @@ import { candidatesOf, type Filter, filterOf } from "./filter.ts";
 import { parseRevision } from "./revision.ts";
 
 /** Minimum page size for etcd reads. With a selective filter, smaller pages would cost one request per match. */
-const ETCD_PAGE_MIN = 500;
+const MIN_ETCD_PAGE = 500;
 
 interface Plan {
   /** 0 means any revision that is cached. */
@@ -137,7 +137,7 @@ async function etcdPage(ctx: ServerContext, def: ResourceDefinition, filter: Fil
   const entries: Entry[] = [];
   let after = plan.after;
   for (;;) {
-    const size = plan.limit > 0 ? Math.max(plan.limit - entries.length, filter.empty ? 1 : ETCD_PAGE_MIN) : ETCD_PAGE_MIN;
+    const size = plan.limit > 0 ? Math.max(plan.limit - entries.length, filter.empty ? 1 : MIN_ETCD_PAGE) : MIN_ETCD_PAGE;
     const page = await ctx.store.readPage(filter.prefix, after, size, plan.revision);
     const views = [...(await viewsOf(def, page.entries))];
     for (const [index, entry] of views.entries()) {

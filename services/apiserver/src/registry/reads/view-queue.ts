@@ -3,7 +3,7 @@ import type { Entry } from "../../storage/entry.ts";
 import { viewsOf } from "../../storage/views.ts";
 
 /** Maximum number of changes queued for conversion. Beyond that the watch is closed, and its client resumes from its last event. */
-const WAITING_MAX = 10_000;
+const MAX_WAITING = 10_000;
 
 interface Step {
   entries: readonly Entry[];
@@ -41,7 +41,7 @@ export class ViewQueue {
 
   add(entries: Iterable<Entry>, run: Step["run"]): void {
     if (this.converting) {
-      if (this.waiting.length >= WAITING_MAX) return this.watch.end();
+      if (this.waiting.length >= MAX_WAITING) return this.watch.end();
       this.waiting.push({ entries: [...entries], run });
       return;
     }

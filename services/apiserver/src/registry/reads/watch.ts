@@ -22,7 +22,7 @@ interface Plan {
   bookmarks: boolean;
   /** Only later events are sent. This is ignored if `initial` is true. */
   revision: number;
-  timeout_ms: number;
+  timeoutMs: number;
 }
 
 export async function watch(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
@@ -47,7 +47,7 @@ async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): 
     initial,
     bookmarks: isTrue(query.get("allowWatchBookmarks")),
     revision: revision || ctx.store.revision,
-    timeout_ms: 1_000 * (seconds > 0 ? seconds : ctx.minRequestTimeout_seconds + randomInt(ctx.random, ctx.minRequestTimeout_seconds)),
+    timeoutMs: 1_000 * (seconds > 0 ? seconds : ctx.minRequestTimeoutSeconds + randomInt(ctx.random, ctx.minRequestTimeoutSeconds)),
   };
 }
 
@@ -158,7 +158,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     ctx.clock.setTimeout(() => {
       bookmark();
       closeWatch();
-    }, plan.timeout_ms),
+    }, plan.timeoutMs),
   );
   if (plan.bookmarks) {
     timers.push(

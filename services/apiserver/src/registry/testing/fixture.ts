@@ -19,12 +19,12 @@ export function serverFixture() {
     authorizer: { ...alwaysAllow }, // tests may replace its decisions
     admission: { mutate: async () => {}, validate: async () => {}, close() {} } as unknown as ServerContext["admission"],
     hooks: new Map(),
-    minRequestTimeout_seconds: 1,
+    minRequestTimeoutSeconds: 1,
   } satisfies ServerContext as ServerContext as SyncedServerContext; // the caches of this store are always filled
-  /** Advances the clock by `delta_ms` in small steps, so that pending storage requests complete in between. */
-  const run = async (delta_ms: number) => {
+  /** Advances the clock by `deltaMs` in small steps, so that pending storage requests complete in between. */
+  const run = async (deltaMs: number) => {
     for (let step = 0; step < 20; step++) {
-      await clock.advanceAsync(delta_ms / 20);
+      await clock.advanceAsync(deltaMs / 20);
       for (let tick = 0; tick < 10; tick++) await new Promise(setImmediate);
     }
   };

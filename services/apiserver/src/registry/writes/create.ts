@@ -36,7 +36,7 @@ import { writeObject } from "./transaction.ts";
 import { validated, withLimitedRegexes } from "./validated.ts";
 
 /** How many generated names are tried when others already have them (upstream since 1.30). */
-const GENERATED_NAMES_MAX = 8;
+const MAX_GENERATED_NAMES = 8;
 
 export async function create(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   if (call.info.name !== "" || (def.namespaced && call.info.namespace === "")) throw methodNotAllowed();
@@ -90,7 +90,7 @@ async function createObject(
     try {
       return await reserving((reservation) => createOnce(ctx, call, def, generated ? cloneJson(object) : object, options, reservation));
     } catch (error) {
-      if (!generated || !isAlreadyExists(error) || attempt >= GENERATED_NAMES_MAX) throw error;
+      if (!generated || !isAlreadyExists(error) || attempt >= MAX_GENERATED_NAMES) throw error;
     }
   }
 }
@@ -119,7 +119,7 @@ async function createOnce(
   applyDefaults(def, object);
   await pace();
   // This comes before admission and the strategy, so that the fields they add belong to no field manager.
-  const write = { manager: options.manager, now_ms: context.now_ms };
+  const write = { manager: options.manager, nowMs: context.nowMs };
   if (!options.applied && spansVersions(def, object)) await trackAcrossVersions(def, object, undefined, write);
   else if (!options.applied) trackManagedFields(def, object, undefined, write);
   await pace();

@@ -88,7 +88,7 @@ const optionsInBody = (body: Uint8Array, contentType: string | undefined): Delet
   decodeAs(DELETE_OPTIONS, body, contentType ? { contentType } : {}).object as DeleteOptionsBody;
 
 function optionsInQuery(query: URLSearchParams): DeleteOptionsBody {
-  const grace_seconds = integerOf(query, "gracePeriodSeconds");
+  const graceSeconds = integerOf(query, "gracePeriodSeconds");
   const policy = query.get("propagationPolicy");
   const orphan = query.get("orphanDependents");
   const ignore = query.get(IGNORE_READ_ERROR);
@@ -96,7 +96,7 @@ function optionsInQuery(query: URLSearchParams): DeleteOptionsBody {
   const resourceVersion = query.get("resourceVersion");
   const preconditions = { ...(uid === null ? {} : { uid }), ...(resourceVersion === null ? {} : { resourceVersion }) };
   return {
-    ...(grace_seconds === undefined ? {} : { gracePeriodSeconds: grace_seconds }),
+    ...(graceSeconds === undefined ? {} : { gracePeriodSeconds: graceSeconds }),
     ...(policy === null ? {} : { propagationPolicy: policy }),
     ...(orphan === null ? {} : { orphanDependents: isTrue(orphan) }),
     ...(ignore === null ? {} : { [IGNORE_READ_ERROR]: isTrue(ignore) }),

@@ -80,13 +80,13 @@ async function apply(ctx: ServerContext, call: Call, def: ResourceDefinition, op
   };
   const update = () =>
     modify(ctx, call, def, options, (current) => {
-      const timed = { ...request, now_ms: ctx.clock.now() };
+      const timed = { ...request, nowMs: ctx.clock.now() };
       if (spansVersions(def, current)) return applyAcrossVersions(def, current, timed).then(accepted);
       return applyInSteps(def, current, timed, pacer(ctx.clock)).then(accepted);
     });
   if (subresource !== "") return update();
   const create = async () => {
-    const { object, warnings } = await applyInSteps(def, undefined, { ...request, now_ms: ctx.clock.now() }, pacer(ctx.clock));
+    const { object, warnings } = await applyInSteps(def, undefined, { ...request, nowMs: ctx.clock.now() }, pacer(ctx.clock));
     call.warnings.push(...warnings);
     // An apply with a UID targets one specific object, which must not be recreated.
     const { uid } = object.metadata;

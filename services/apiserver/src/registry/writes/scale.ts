@@ -80,7 +80,7 @@ type Change = (current: KubeObject) => KubeObject;
 async function changeOf(ctx: ServerContext, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Change> {
   const { manager, force, fieldValidation } = options;
   const body = await call.body();
-  const written = () => ({ manager, subresource: "scale", now_ms: ctx.clock.now() });
+  const written = () => ({ manager, subresource: "scale", nowMs: ctx.clock.now() });
   const accepted = ({ object, warnings }: Decoded): KubeObject => {
     call.warnings.push(...warnings);
     checkIdentity(def, object, call.info);

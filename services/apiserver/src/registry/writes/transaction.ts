@@ -9,9 +9,9 @@ import { storedBytes } from "../../storage/views.ts";
 import type { ServerContext } from "../context.ts";
 
 /** etcd allows 128 changes in a transaction by default. Only Services with very many node ports need more. */
-const AUXILIARY_WRITES_MAX = 100;
+const MAX_AUXILIARY_WRITES = 100;
 /** Maximum number of retries when other API servers allocate the chosen addresses or ports first. */
-const CONFLICT_RETRIES_MAX = 50;
+const MAX_CONFLICT_RETRIES = 50;
 
 interface Write {
   /** The version that the object replaces, or undefined to create it. */
@@ -85,7 +85,7 @@ async function retryOnRecordConflict<T extends Outcome>(
   revision: number,
   write: () => Promise<T | undefined>,
 ): Promise<T> {
-  for (let retries = 0; retries < CONFLICT_RETRIES_MAX; retries++) {
+  for (let retries = 0; retries < MAX_CONFLICT_RETRIES; retries++) {
     const result = await write();
     if (result && (result.ok || (result.current?.revision ?? 0) !== revision)) return result;
     // The cache was stale.
@@ -117,8 +117,8 @@ async function withAuxiliaryWrites<T extends Outcome>(
   auxiliaryWrites: readonly AuxiliaryWrite[],
   write: (together: readonly AuxiliaryWrite[]) => Promise<T>,
 ): Promise<T | undefined> {
-  if (auxiliaryWrites.length <= AUXILIARY_WRITES_MAX) return write(auxiliaryWrites);
-  const others = auxiliaryWrites.slice(AUXILIARY_WRITES_MAX);
+  if (auxiliaryWrites.length <= MAX_AUXILIARY_WRITES) return write(auxiliaryWrites);
+  const others = auxiliaryWrites.slice(MAX_AUXILIARY_WRITES);
   return reserving(async (records) => {
     for (const { key, revision, value } of others) {
       if (!value) continue;
@@ -127,7 +127,7 @@ async function withAuxiliaryWrites<T extends Outcome>(
       // A preexisting record belongs to a Service of this name, for example if the Service is created twice.
       if (revision === 0) records.add(() => store.remove(key, swapped.entry.revision));
     }
-    const result = await confirming(records, write(auxiliaryWrites.slice(0, AUXILIARY_WRITES_MAX)));
+    const result = await confirming(records, write(auxiliaryWrites.slice(0, MAX_AUXILIARY_WRITES)));
     if (result.ok) for (const { key, revision, value } of others) if (!value) await store.remove(key, revision);
     return result;
   });

@@ -124,7 +124,7 @@ async function attemptUpdate(
   const context = writeContext(ctx, namespace, call);
   const attributes = admissionAttributes(call, { operation: "UPDATE", definition: def, namespace, name, subresource, dryRun, reservation });
   applyDefaults(def, object);
-  const write = { manager: options.manager, now_ms: context.now_ms, ...(subresource === "" ? {} : { subresource }) };
+  const write = { manager: options.manager, nowMs: context.nowMs, ...(subresource === "" ? {} : { subresource }) };
   // As in create, fields that admission and the strategy add belong to no field manager.
   if (!applied && spansVersions(def, object, old)) await trackAcrossVersions(def, object, old, write);
   else if (!applied) trackManagedFields(def, object, old, write);

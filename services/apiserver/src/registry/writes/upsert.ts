@@ -1,7 +1,7 @@
 import { isAlreadyExists, isNotFound } from "@flotilla/api";
 
 /** Maximum number of retries when other clients create and delete the object concurrently. */
-const CONFLICT_RETRIES_MAX = 10;
+const MAX_CONFLICT_RETRIES = 10;
 
 /** Updates an object, or creates it if it doesn't exist. After losing a race in one of them, it tries the other. */
 export async function upsert<T>(update: () => Promise<T>, create: () => Promise<T>): Promise<T> {
@@ -14,7 +14,7 @@ export async function upsert<T>(update: () => Promise<T>, create: () => Promise<
     try {
       return await create();
     } catch (error) {
-      if (!isAlreadyExists(error) || attempt >= CONFLICT_RETRIES_MAX) throw error;
+      if (!isAlreadyExists(error) || attempt >= MAX_CONFLICT_RETRIES) throw error;
     }
   }
 }

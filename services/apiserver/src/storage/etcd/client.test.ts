@@ -14,7 +14,7 @@ import {
 } from "@flotilla/rpc/etcd";
 import { EtcdClient } from "./client.ts";
 
-const env = { now_ms: Date.now(), random: systemRandom };
+const env = { nowMs: Date.now(), random: systemRandom };
 const { ca } = createClusterCas(env);
 const pair = (usages: ["server"] | ["client"]) => issue(ca, { subject: { commonName: "m" }, altNames: ["127.0.0.1"], usages }, env);
 

@@ -21,7 +21,7 @@ export interface EtcdConfig {
   dial?: Dial | undefined;
   tracer?: Tracer | undefined;
   /** How many changes per resource are kept for watches that reconnect. By default 2,000. */
-  history_max?: number;
+  maxHistory?: number;
 }
 
 /**
@@ -29,12 +29,12 @@ export interface EtcdConfig {
  * killed one fail immediately.
  */
 const ATTEMPT_MS = 1_000;
-const ATTEMPT_MS_MAX = 5_000;
+const MAX_ATTEMPT_MS = 5_000;
 /** Overall deadline for a request across all members, as with upstream's etcd client. */
-const CALL_MS_MAX = 15_000;
+const MAX_CALL_MS = 15_000;
 const WARN_PERIOD_MS = 5_000;
 const ROUND_DELAY_MS = 25;
-const ROUND_DELAY_MS_MAX = 250;
+const MAX_ROUND_DELAY_MS = 250;
 
 /** Retryable errors: another member may succeed, or the same one shortly after. */
 const RETRIABLE = new Set<Code>([Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.UNKNOWN, Code.ABORTED, Code.INTERNAL]);
@@ -77,7 +77,7 @@ export class EtcdClient {
   private readonly log: Logger;
   private readonly endpoints: Endpoint[];
   private current = 0;
-  private warned_ms = Number.NEGATIVE_INFINITY;
+  private warnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock, log: Logger, config: EtcdConfig) {
     this.clock = clock;
@@ -106,9 +106,9 @@ export class EtcdClient {
     }
   }
 
-  /** Creates a lease that expires after `ttl_seconds` unless it is renewed. @returns its ID */
-  async grantLease(ttl_seconds: number): Promise<string> {
-    const { response } = await this.call(LeaseService.leaseGrant, { TTL: ttl_seconds, ID: "0" });
+  /** Creates a lease that expires after `ttlSeconds` unless it is renewed. @returns its ID */
+  async grantLease(ttlSeconds: number): Promise<string> {
+    const { response } = await this.call(LeaseService.leaseGrant, { TTL: ttlSeconds, ID: "0" });
     return response.ID;
   }
 
@@ -166,27 +166,27 @@ export class EtcdClient {
   /** A single failed member is logged only for debugging. If all members fail, a warning is logged, but not for every request. */
   private report(attempts: number, endpoint: string, why: string): void {
     if (attempts < this.endpoints.length) this.log.debug("etcd request failed", { endpoint, why });
-    else if (this.clock.monotonic() - this.warned_ms >= WARN_PERIOD_MS) {
-      this.warned_ms = this.clock.monotonic();
+    else if (this.clock.monotonic() - this.warnedMs >= WARN_PERIOD_MS) {
+      this.warnedMs = this.clock.monotonic();
       this.log.warn("all etcd endpoints failed, retrying", { endpoint, why });
     }
   }
 
   private async call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<{ response: R; attempts: number }> {
-    const deadline = this.clock.monotonic() + CALL_MS_MAX;
+    const deadline = this.clock.monotonic() + MAX_CALL_MS;
     for (let attempts = 1; ; attempts++) {
       const endpoint = this.endpoint;
       const round = Math.floor((attempts - 1) / this.endpoints.length);
       try {
-        const timeout_ms = Math.min(ATTEMPT_MS * 2 ** round, ATTEMPT_MS_MAX);
-        const response = await endpoint.channel.call(method, request, { timeout_ms });
+        const timeoutMs = Math.min(ATTEMPT_MS * 2 ** round, MAX_ATTEMPT_MS);
+        const response = await endpoint.channel.call(method, request, { timeoutMs });
         return { response, attempts };
       } catch (error) {
         const { code, message } = error as RpcError;
         if (!RETRIABLE.has(code) || this.clock.monotonic() >= deadline) throw error;
         this.failOver(endpoint.address);
         this.report(attempts, endpoint.address, message);
-        if (attempts % this.endpoints.length === 0) await sleep(this.clock, Math.min(ROUND_DELAY_MS * 2 ** round, ROUND_DELAY_MS_MAX));
+        if (attempts % this.endpoints.length === 0) await sleep(this.clock, Math.min(ROUND_DELAY_MS * 2 ** round, MAX_ROUND_DELAY_MS));
       }
     }
   }

@@ -16,20 +16,20 @@ export class Compactor {
   private readonly client: Pick<EtcdClient, "txn" | "compact">;
   private readonly clock: Clock;
   private readonly log: Logger;
-  private readonly interval_ms: number;
+  private readonly intervalMs: number;
   private timer: Timer | undefined;
   private round = 0;
   private revision = 0;
 
-  constructor(client: Pick<EtcdClient, "txn" | "compact">, clock: Clock, log: Logger, interval_ms: number) {
+  constructor(client: Pick<EtcdClient, "txn" | "compact">, clock: Clock, log: Logger, intervalMs: number) {
     this.client = client;
     this.clock = clock;
     this.log = log;
-    this.interval_ms = interval_ms;
+    this.intervalMs = intervalMs;
   }
 
   start(): void {
-    if (this.interval_ms > 0) this.timer = this.clock.setInterval(() => void this.run(), this.interval_ms);
+    if (this.intervalMs > 0) this.timer = this.clock.setInterval(() => void this.run(), this.intervalMs);
   }
 
   stop(): void {

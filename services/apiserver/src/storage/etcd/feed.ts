@@ -24,14 +24,14 @@ export interface FeedSink {
 
 const PAGE = 2_000;
 const RECONNECT_MS = 20;
-const RECONNECT_MS_MAX = 250;
+const MAX_RECONNECT_MS = 250;
 /** How often a read from etcd checks that the watch isn't behind, unless clients have caused such a read. */
 const PROBE_PERIOD_MS = 2_000;
 /**
  * A lagging watch that delivers nothing for this many consecutive checks is reopened on another member. Checks are counted rather than
  * time, because this process may have been too busy to read data that arrived long ago.
  */
-const LAG_CHECKS_MAX = 3;
+const MAX_LAG_CHECKS = 3;
 const LAG_CHECK_PERIOD_MS = 100;
 const FIRST_KEY = Buffer.from(ETCD_PREFIX);
 const KEYS_END = prefixEnd(ETCD_PREFIX);
@@ -56,7 +56,7 @@ export class Feed {
   private compacted = false;
   /** The latest write that was delivered. As long as etcd has the same history, it has this write too. */
   private lastWrite: KeyValue | undefined;
-  private lastSynced_ms = 0;
+  private lastSyncedMs = 0;
   private probes: Timer | undefined;
   revision = 0;
 
@@ -74,7 +74,7 @@ export class Feed {
         await this.load();
       } catch (error) {
         this.log.warn("etcd is unavailable, retrying", { error: (error as Error).message, failures });
-        await sleep(this.clock, RECONNECT_MS_MAX);
+        await sleep(this.clock, MAX_RECONNECT_MS);
       }
     }
     void this.run();
@@ -89,8 +89,8 @@ export class Feed {
   }
 
   /** Time since the feed was last confirmed to be in sync with etcd. */
-  get silence_ms(): number {
-    return this.clock.monotonic() - this.lastSynced_ms;
+  get silenceMs(): number {
+    return this.clock.monotonic() - this.lastSyncedMs;
   }
 
   /**
@@ -101,20 +101,20 @@ export class Feed {
     const revision = await this.currentRevision();
     const checks = this.revision < revision ? this.checkProgress(revision) : undefined;
     try {
-      if (await wait(revision)) this.lastSynced_ms = this.clock.monotonic();
+      if (await wait(revision)) this.lastSyncedMs = this.clock.monotonic();
     } finally {
       checks?.cancel();
     }
   }
 
   /**
-   * Resolves to true when all changes up to `revision` have been delivered, or to false after `timeout_ms`. The revision comes from a
+   * Resolves to true when all changes up to `revision` have been delivered, or to false after `timeoutMs`. The revision comes from a
    * client and may not exist, so a timeout doesn't imply a stalled watch.
    */
-  waitFor(revision: number, timeout_ms: number): Promise<boolean> {
+  waitFor(revision: number, timeoutMs: number): Promise<boolean> {
     if (this.revision >= revision) return Promise.resolve(true);
     return new Promise((resolve) => {
-      const limit = this.clock.setTimeout(() => finish(false), timeout_ms);
+      const limit = this.clock.setTimeout(() => finish(false), timeoutMs);
       const waiter = { revision, resolve: () => finish(true) };
       const finish = (reached: boolean) => {
         limit.cancel();
@@ -176,7 +176,7 @@ export class Feed {
     }
     for (const kv of values) if (kv.modRevision > (this.lastWrite?.modRevision ?? 0)) this.lastWrite = kv;
     this.sink.load(revision, values);
-    this.lastSynced_ms = this.clock.monotonic();
+    this.lastSyncedMs = this.clock.monotonic();
     this.advance(revision);
   }
 
@@ -193,7 +193,7 @@ export class Feed {
         this.log.debug("etcd watch closed", { error: (error as Error).message });
       }
       if (this.revision > before) failures = 0;
-      if (!this.stopped) await sleep(this.clock, Math.min(RECONNECT_MS * 2 ** Math.min(failures, 8), RECONNECT_MS_MAX));
+      if (!this.stopped) await sleep(this.clock, Math.min(RECONNECT_MS * 2 ** Math.min(failures, 8), MAX_RECONNECT_MS));
     }
   }
 
@@ -248,14 +248,14 @@ export class Feed {
   private checkProgress(targetRevision: number): Timer {
     let seen = { state: this.state, revision: this.revision };
     let idle = 0;
-    let idle_max = LAG_CHECKS_MAX;
+    let maxIdle = MAX_LAG_CHECKS;
     return this.clock.setInterval(() => {
       const { state, revision } = this;
       idle = state === seen.state && revision === seen.revision ? idle + 1 : 0;
       seen = { state, revision };
-      if (idle < idle_max || state.phase !== "watching") return;
+      if (idle < maxIdle || state.phase !== "watching") return;
       this.log.warn("etcd watch is stalled, reopening it", { member: state.address, at: revision, requested: targetRevision });
-      idle_max *= 2;
+      maxIdle *= 2;
       this.client.failOver(state.address);
       state.cancel();
     }, LAG_CHECK_PERIOD_MS);
@@ -263,7 +263,7 @@ export class Feed {
 
   /** Reads from etcd, unless requests of clients have just done so. */
   private async probe(): Promise<void> {
-    if (this.silence_ms < PROBE_PERIOD_MS / 2) return;
+    if (this.silenceMs < PROBE_PERIOD_MS / 2) return;
     // The next check retries after a failure. Requests report it themselves.
     await this.catchUp((revision) => this.waitFor(revision, PROBE_PERIOD_MS)).catch((error) => {
       this.log.debug("etcd probe failed", { error });

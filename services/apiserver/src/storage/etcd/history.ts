@@ -18,9 +18,9 @@ export interface PastChange {
 }
 
 /** If there are more changes, the client must list the objects again, which costs less than reading so much history. */
-const CHANGES_MAX = 20_000;
-const BYTES_MAX = 64 * 1024 * 1024;
-const REPLAY_MS_MAX = 5_000;
+const MAX_CHANGES = 20_000;
+const MAX_BYTES = 64 * 1024 * 1024;
+const MAX_REPLAY_MS = 5_000;
 
 /**
  * Reads all changes to API objects after `from` up to `to` from etcd's history. It watches all keys, so the change at `to` is certain to
@@ -31,7 +31,7 @@ export function replay(client: EtcdClient, clock: Clock, from: number, to: numbe
   const changes: PastChange[] = [];
   let bytes = 0;
   const expired = () => apiError("Expired", `too old resource version: ${from} (${to})`);
-  if (to - from > CHANGES_MAX) return Promise.reject(expired());
+  if (to - from > MAX_CHANGES) return Promise.reject(expired());
   return new Promise((resolve, reject) => {
     const finish = (outcome: PastChange[] | Error) => {
       limit.cancel();
@@ -39,7 +39,7 @@ export function replay(client: EtcdClient, clock: Clock, from: number, to: numbe
       if (Array.isArray(outcome)) resolve(outcome);
       else reject(outcome);
     };
-    const limit = clock.setTimeout(() => finish(expired()), REPLAY_MS_MAX);
+    const limit = clock.setTimeout(() => finish(expired()), MAX_REPLAY_MS);
     const onResponse = (response: WatchResponse) => {
       if (response.canceled) return finish(expired());
       for (const { type, kv, prevKv } of response.events) {
@@ -50,7 +50,7 @@ export function replay(client: EtcdClient, clock: Clock, from: number, to: numbe
         const deleted = type === Event_EventType.DELETE;
         changes.push({ key: kv.key, revision: kv.modRevision, value: deleted ? undefined : kv, previous: prevKv });
       }
-      if (changes.length > CHANGES_MAX || bytes > BYTES_MAX) return finish(expired());
+      if (changes.length > MAX_CHANGES || bytes > MAX_BYTES) return finish(expired());
       if (response.events.some(({ kv }) => kv?.modRevision === to)) finish(changes);
     };
     const watch = client.watch({ key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: from + 1, prevKv: true }, onResponse, finish);

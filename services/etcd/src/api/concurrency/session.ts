@@ -9,7 +9,7 @@ import { newLeaseId } from "../lease.ts";
 import { endOf } from "./requests.ts";
 
 /** The lease TTL in seconds for a caller that provides no lease (the default of etcd's concurrency package). */
-const SESSION_TTL_S = 60;
+const SESSION_TTL_SECONDS = 60;
 
 /** The client has disconnected or canceled its call. */
 export class CanceledError extends RpcError {
@@ -40,7 +40,7 @@ export class Session {
   async lease(requested: string): Promise<string> {
     if (requested !== "0") return requested;
     const ID = newLeaseId(this.c);
-    await proposed(this.c, this.authInfo, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_S, ID }));
+    await proposed(this.c, this.authInfo, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_SECONDS, ID }));
     return ID;
   }
 
@@ -61,8 +61,8 @@ export class Session {
     return (await this.range({ key: prefix, end: endOf(prefix) }, 0, false))[0];
   }
 
-  async newestUpTo(prefix: Bytes, createRevision_max: number): Promise<Version | undefined> {
-    return (await this.range({ key: prefix, end: endOf(prefix) }, createRevision_max, true))[0];
+  async newestUpTo(prefix: Bytes, maxCreateRevision: number): Promise<Version | undefined> {
+    return (await this.range({ key: prefix, end: endOf(prefix) }, maxCreateRevision, true))[0];
   }
 
   /**
@@ -89,7 +89,7 @@ export class Session {
     });
   }
 
-  private async range(keys: { key: Bytes; end: Bytes | undefined }, createRevision_max: number, descending: boolean): Promise<Version[]> {
+  private async range(keys: { key: Bytes; end: Bytes | undefined }, maxCreateRevision: number, descending: boolean): Promise<Version[]> {
     await linearizable(this.c);
     const { store, auth } = this.c.replica.stateMachine;
     auth.requireRead(this.authInfo, keys);
@@ -101,10 +101,10 @@ export class Session {
         sort: { target: "create", descending },
         countOnly: false,
         keysOnly: false,
-        modRevision_min: 0,
-        modRevision_max: 0,
-        createRevision_min: 0,
-        createRevision_max,
+        minModRevision: 0,
+        maxModRevision: 0,
+        minCreateRevision: 0,
+        maxCreateRevision,
       }).kvs;
     } catch (error) {
       throw toRpcError(error);

@@ -13,7 +13,7 @@ import {
 } from "./format.ts";
 
 /** Real trees are never deeper than this, so a deeper one has a loop. */
-const DEPTH_MAX = 64;
+const MAX_DEPTH = 64;
 
 interface Page {
   readonly flags: number;
@@ -27,7 +27,7 @@ type Visit = (key: Buffer, value: Buffer) => void;
 /** Reads a bbolt database from memory. All methods throw a descriptive Error if the database is corrupt. */
 export class BoltReader {
   private readonly data: Buffer;
-  private readonly page_bytes: number;
+  private readonly pageBytes: number;
   private readonly root: number;
   /** How many pages the current walk has visited. If it exceeds the number of pages in the file, the tree has a loop. */
   private seen = 0;
@@ -37,7 +37,7 @@ export class BoltReader {
     const metas = [metaAt(data, 0), ...[4096, 8192, 16384, 65536].map((size) => metaAt(data, size))].filter((m) => m !== undefined);
     const newest = metas.sort((a, b) => (a.transaction < b.transaction ? 1 : -1))[0];
     if (!newest) throw new Error("not a database: no valid meta page");
-    this.page_bytes = newest.page_bytes;
+    this.pageBytes = newest.pageBytes;
     this.root = newest.root;
   }
 
@@ -70,7 +70,7 @@ export class BoltReader {
   }
 
   private walk(page: Page, depth: number, visit: (key: Buffer, value: Buffer, flags: number) => void): void {
-    if (depth > DEPTH_MAX || ++this.seen > this.data.length / this.page_bytes) throw new Error("the tree of pages has a loop");
+    if (depth > MAX_DEPTH || ++this.seen > this.data.length / this.pageBytes) throw new Error("the tree of pages has a loop");
     for (let i = 0; i < page.count; i++) {
       if (page.flags === FLAGS.branch) {
         const at = elementAt(page, i, BRANCH_ELEMENT_BYTES);
@@ -88,10 +88,10 @@ export class BoltReader {
   }
 
   private page(id: number): Page {
-    const at = id * this.page_bytes;
-    if (at + this.page_bytes > this.data.length) throw new Error(`page ${id} lies beyond the end of the file`);
+    const at = id * this.pageBytes;
+    if (at + this.pageBytes > this.data.length) throw new Error(`page ${id} lies beyond the end of the file`);
     const overflow = this.data.readUInt32LE(at + 12);
-    const end = at + (overflow + 1) * this.page_bytes;
+    const end = at + (overflow + 1) * this.pageBytes;
     if (Number(this.data.readBigUInt64LE(at)) !== id || end > this.data.length) throw new Error(`page ${id} is corrupt`);
     return pageIn(this.data.subarray(at, end), `page ${id}`);
   }
@@ -110,9 +110,9 @@ function elementAt(page: Page, i: number, size: number): number {
   return at;
 }
 
-function metaAt(data: Buffer, at: number): { page_bytes: number; root: number; transaction: bigint } | undefined {
+function metaAt(data: Buffer, at: number): { pageBytes: number; root: number; transaction: bigint } | undefined {
   const meta = data.subarray(at + PAGE_HEADER_BYTES, at + PAGE_HEADER_BYTES + META_BYTES);
   if (meta.length < META_BYTES || meta.readUInt32LE(0) !== MAGIC || meta.readUInt32LE(4) !== VERSION) return undefined;
   if (meta.readBigUInt64LE(META_SUM_AT) !== fnv64(meta.subarray(0, META_SUM_AT))) return undefined;
-  return { page_bytes: meta.readUInt32LE(8), root: Number(meta.readBigUInt64LE(16)), transaction: meta.readBigUInt64LE(48) };
+  return { pageBytes: meta.readUInt32LE(8), root: Number(meta.readBigUInt64LE(16)), transaction: meta.readBigUInt64LE(48) };
 }

@@ -41,7 +41,7 @@ interface Plan {
 const FREELIST_PAGE = 2;
 const ROOT_PAGE = 3;
 /** Each branch needs at least two children, so that every level has fewer pages than the one below. */
-const CHILDREN_MIN = 2;
+const MIN_CHILDREN = 2;
 const CHUNK_BYTES = 256 << 10;
 
 /**
@@ -80,7 +80,7 @@ function planOf(bucket: Bucket, first: number): Plan {
   for (let below = leaves; below.length > 1; below = branches.at(-1)!) {
     const children = below;
     const keySize = (i: number) => BRANCH_ELEMENT_BYTES + firstKey(bucket, leaves, branches, branches.length, i).length;
-    branches.push(splitIntoPages(children.length, after(children), keySize, CHILDREN_MIN));
+    branches.push(splitIntoPages(children.length, after(children), keySize, MIN_CHILDREN));
   }
   return { bucket, leaves, branches, root: (branches.at(-1) ?? leaves)[0]!.page };
 }

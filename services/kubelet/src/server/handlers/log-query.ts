@@ -10,15 +10,15 @@ export interface LogQuery {
   services: string[];
   /** The path of one file below the log directory, instead of services. */
   file: string | undefined;
-  since_ms: number;
-  until_ms: number;
+  sinceMs: number;
+  untilMs: number;
   tailLines: number;
   pattern: { test(line: string): boolean } | undefined;
 }
 
-const SERVICES_MAX = 4;
-const NAME_LENGTH_MAX = 256;
-const TAIL_LINES_MAX = 100_000;
+const MAX_SERVICES = 4;
+const MAX_NAME_LENGTH = 256;
+const MAX_TAIL_LINES = 100_000;
 const OPTIONS = ["sinceTime", "untilTime", "tailLines", "pattern", "boot"];
 const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/;
 
@@ -35,10 +35,10 @@ export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery |
   const services = names.filter((name) => !files.includes(name));
   if (names.length === 0) errors.required("query", "cannot be empty with options");
   for (const name of services) {
-    if (name.length > NAME_LENGTH_MAX) errors.invalid("query", name, "length must be less than 100");
+    if (name.length > MAX_NAME_LENGTH) errors.invalid("query", name, "length must be less than 100");
     else if (/[^\w@-]/.test(name)) errors.invalid("query", name, "input contains unsupported characters");
   }
-  if (services.length > SERVICES_MAX) errors.tooMany("query", services.length, SERVICES_MAX);
+  if (services.length > MAX_SERVICES) errors.tooMany("query", services.length, MAX_SERVICES);
   if (files.length > 0 && services.length > 0) errors.invalid("query", names.join(", "), "cannot specify a file and service");
   else if (files.length > 1) errors.invalid("query", files, "cannot specify more than one file");
   else if (files.length === 1 && specified.length > 0) errors.invalid("query", files, "cannot specify file with options");
@@ -54,19 +54,19 @@ function optionsOf(params: URLSearchParams, errors: FieldErrors): Omit<LogQuery,
   const time = (name: string, missing: number): number => {
     const text = params.get(name);
     if (!text) return missing;
-    const at_ms = TIME.test(text) ? Date.parse(text) : Number.NaN;
-    if (Number.isNaN(at_ms)) errors.invalid(name, text, "invalid time format");
-    return at_ms;
+    const atMs = TIME.test(text) ? Date.parse(text) : Number.NaN;
+    if (Number.isNaN(atMs)) errors.invalid(name, text, "invalid time format");
+    return atMs;
   };
-  const since_ms = time("sinceTime", Number.NEGATIVE_INFINITY);
-  const until_ms = time("untilTime", Number.POSITIVE_INFINITY);
-  if (since_ms > until_ms) errors.invalid("untilTime", params.get("untilTime"), "must be after `sinceTime`");
-  const tail = Number(params.get("tailLines") || TAIL_LINES_MAX);
-  if (!Number.isInteger(tail) || tail < 0 || tail > TAIL_LINES_MAX)
-    errors.invalid("tailLines", params.get("tailLines"), `must be between 0 and ${TAIL_LINES_MAX}, inclusive`);
+  const sinceMs = time("sinceTime", Number.NEGATIVE_INFINITY);
+  const untilMs = time("untilTime", Number.POSITIVE_INFINITY);
+  if (sinceMs > untilMs) errors.invalid("untilTime", params.get("untilTime"), "must be after `sinceTime`");
+  const tail = Number(params.get("tailLines") || MAX_TAIL_LINES);
+  if (!Number.isInteger(tail) || tail < 0 || tail > MAX_TAIL_LINES)
+    errors.invalid("tailLines", params.get("tailLines"), `must be between 0 and ${MAX_TAIL_LINES}, inclusive`);
   const boot = params.get("boot");
   if (boot && boot !== "0") errors.invalid("boot", boot, "log files don't tell which boot their lines are from");
-  return { since_ms, until_ms, tailLines: tail };
+  return { sinceMs, untilMs, tailLines: tail };
 }
 
 /** Few kubelets ever need regular expressions, so the library for them is only loaded here. */
@@ -99,13 +99,13 @@ export function findLogs(dir: string, { services, file }: LogQuery): { files: st
 }
 
 /** Yields the lines of a log file that match the query. A line without a timestamp inherits that of the previous line. */
-export async function* logLines(path: string, { since_ms, until_ms, tailLines, pattern }: LogQuery): AsyncGenerator<string> {
+export async function* logLines(path: string, { sinceMs, untilMs, tailLines, pattern }: LogQuery): AsyncGenerator<string> {
   let last: string[] = [];
-  let at_ms = Number.NEGATIVE_INFINITY;
+  let atMs = Number.NEGATIVE_INFINITY;
   for await (const line of createInterface({ input: createReadStream(path), crlfDelay: Number.POSITIVE_INFINITY })) {
     const time = TIME.exec(line);
-    if (time) at_ms = Date.parse(time[0]);
-    if ((since_ms > Number.NEGATIVE_INFINITY && at_ms < since_ms) || at_ms > until_ms || (pattern && !pattern.test(line))) continue;
+    if (time) atMs = Date.parse(time[0]);
+    if ((sinceMs > Number.NEGATIVE_INFINITY && atMs < sinceMs) || atMs > untilMs || (pattern && !pattern.test(line))) continue;
     last.push(line);
     // Removing one line at a time would be slow in long logs.
     if (last.length > 2 * tailLines) last = last.slice(last.length - tailLines);

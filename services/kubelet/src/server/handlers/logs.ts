@@ -61,7 +61,7 @@ const isTrue = (value: string | null): boolean => value !== null && value !== "0
 const STREAMS: Record<string, LogStreamName | undefined> = { All: undefined, Stdout: "stdout", Stderr: "stderr" };
 
 /** Parses the parameters of PodLogOptions. `tail` is an older name of `tailLines`. @throws HttpError */
-export function logOptions(query: URLSearchParams, now_ms: number): LogOptions {
+export function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
   const number = (name: string, min: number): number | undefined => {
     const text = query.get(name);
     if (text === null || text === "") return undefined;
@@ -71,14 +71,14 @@ export function logOptions(query: URLSearchParams, now_ms: number): LogOptions {
   };
   const sinceSeconds = number("sinceSeconds", 1);
   const sinceTime = query.get("sinceTime");
-  const since_ms = sinceTime ? Date.parse(sinceTime) : sinceSeconds && now_ms - sinceSeconds * 1000;
+  const sinceMs = sinceTime ? Date.parse(sinceTime) : sinceSeconds && nowMs - sinceSeconds * 1000;
   const stream = query.get("stream") || "All";
-  if (Number.isNaN(since_ms)) throw new HttpError(400, '{"message": "Unable to decode query."}');
+  if (Number.isNaN(sinceMs)) throw new HttpError(400, '{"message": "Unable to decode query."}');
   if ((sinceTime && sinceSeconds) || !Object.hasOwn(STREAMS, stream)) throw new HttpError(422, '{"message": "Invalid request."}');
   return {
     follow: isTrue(query.get("follow")),
     timestamps: isTrue(query.get("timestamps")),
-    since_ms,
+    sinceMs,
     tailLines: number("tailLines", 0) ?? (query.get("tail") === "all" ? undefined : number("tail", 0)),
     limitBytes: number("limitBytes", 1),
     stream: STREAMS[stream],

@@ -21,9 +21,9 @@ export function statsRoutes(
   const usage = new UsageSource(deps, config.nodeCgroup);
   const processes = new ProcessMeter(deps.clock, deps.runtime);
   const volumes = new VolumeMetrics(deps.clock);
-  const { cpus, memory_bytes } = readResources(config);
-  const machineInfo = { ...readMachineInfo(config.nodeName), cpus, memory_bytes };
-  const input = { nodeName: config.nodeName, startedAt_ms: deps.clock.now(), memory_bytes, rootDirectory: config.rootDirectory };
+  const { cpus, memoryBytes } = readResources(config);
+  const machineInfo = { ...readMachineInfo(config.nodeName), cpus, memoryBytes };
+  const input = { nodeName: config.nodeName, startedAtMs: deps.clock.now(), memoryBytes, rootDirectory: config.rootDirectory };
   const methods = ["GET", "HEAD"];
   return [
     {

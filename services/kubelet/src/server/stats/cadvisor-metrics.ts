@@ -6,7 +6,7 @@ import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 /** The node's size and IDs. */
 export interface MachineSize {
   cpus: number;
-  memory_bytes: number;
+  memoryBytes: number;
   machineID: string;
   systemUUID: string;
   bootID: string;
@@ -16,12 +16,12 @@ type Value = (container: ContainerUsage) => number | undefined;
 
 /** The metrics of each container. Those that the kernel doesn't count on this node are omitted. */
 const CONTAINER: [name: string, type: Family["type"], help: string, value: Value][] = [
-  ["container_cpu_user_seconds_total", "counter", "Cumulative user cpu time consumed in seconds.", (c) => seconds(c.cgroup?.cpu.user_ns)],
+  ["container_cpu_user_seconds_total", "counter", "Cumulative user cpu time consumed in seconds.", (c) => seconds(c.cgroup?.cpu.userNs)],
   [
     "container_cpu_system_seconds_total",
     "counter",
     "Cumulative system cpu time consumed in seconds.",
-    (c) => seconds(c.cgroup?.cpu.system_ns),
+    (c) => seconds(c.cgroup?.cpu.systemNs),
   ],
   ["container_cpu_cfs_periods_total", "counter", "Number of elapsed enforcement period intervals.", (c) => c.cgroup?.cpu.periods],
   ["container_cpu_cfs_throttled_periods_total", "counter", "Number of throttled period intervals.", (c) => c.cgroup?.cpu.throttledPeriods],
@@ -29,9 +29,9 @@ const CONTAINER: [name: string, type: Family["type"], help: string, value: Value
     "container_cpu_cfs_throttled_seconds_total",
     "counter",
     "Total time duration the container has been throttled.",
-    (c) => seconds(c.cgroup?.cpu.throttled_ns),
+    (c) => seconds(c.cgroup?.cpu.throttledNs),
   ],
-  ["container_memory_working_set_bytes", "gauge", "Current working set in bytes.", (c) => c.workingSet_bytes],
+  ["container_memory_working_set_bytes", "gauge", "Current working set in bytes.", (c) => c.workingSetBytes],
   [
     "container_memory_usage_bytes",
     "gauge",
@@ -46,18 +46,18 @@ const CONTAINER: [name: string, type: Family["type"], help: string, value: Value
   ["container_memory_failcnt", "counter", "Number of memory usage hits limits", (c) => c.cgroup?.memory.failures],
   ["container_processes", "gauge", "Number of processes running inside the container.", (c) => c.cgroup?.processes],
   ["container_fs_usage_bytes", "gauge", "Number of bytes that are consumed by the container on this filesystem.", (c) => c.writable.bytes],
-  ["container_start_time_seconds", "gauge", "Start time of the container since unix epoch in seconds.", (c) => c.startedAt_ms / 1000],
-  ["container_spec_cpu_period", "gauge", "CPU period of the container.", (c) => c.cgroup?.limits.cpuPeriod_us],
-  ["container_spec_cpu_quota", "gauge", "CPU quota of the container.", (c) => c.cgroup?.limits.cpuQuota_us],
+  ["container_start_time_seconds", "gauge", "Start time of the container since unix epoch in seconds.", (c) => c.startedAtMs / 1000],
+  ["container_spec_cpu_period", "gauge", "CPU period of the container.", (c) => c.cgroup?.limits.cpuPeriodUs],
+  ["container_spec_cpu_quota", "gauge", "CPU quota of the container.", (c) => c.cgroup?.limits.cpuQuotaUs],
   ["container_spec_cpu_shares", "gauge", "CPU share of the container.", (c) => c.cgroup?.limits.cpuShares],
-  ["container_spec_memory_limit_bytes", "gauge", "Memory limit for the container.", (c) => c.cgroup && (c.cgroup.limits.memory_bytes ?? 0)],
+  ["container_spec_memory_limit_bytes", "gauge", "Memory limit for the container.", (c) => c.cgroup && (c.cgroup.limits.memoryBytes ?? 0)],
 ];
 
-const IO: [name: string, help: string, value: "reads" | "writes" | "read_bytes" | "written_bytes"][] = [
+const IO: [name: string, help: string, value: "reads" | "writes" | "readBytes" | "writtenBytes"][] = [
   ["container_fs_reads_total", "Cumulative count of reads completed", "reads"],
   ["container_fs_writes_total", "Cumulative count of writes completed", "writes"],
-  ["container_fs_reads_bytes_total", "Cumulative count of bytes read", "read_bytes"],
-  ["container_fs_writes_bytes_total", "Cumulative count of bytes written", "written_bytes"],
+  ["container_fs_reads_bytes_total", "Cumulative count of bytes read", "readBytes"],
+  ["container_fs_writes_bytes_total", "Cumulative count of bytes written", "writtenBytes"],
 ];
 
 const PRESSURE: [name: string, help: string, resource: keyof PressureStalls, kind: keyof PressureStall][] = (
@@ -96,29 +96,26 @@ const SANDBOX_IMAGE = "pause";
 
 /** /metrics/cadvisor: returns metrics with cAdvisor's names and labels, which dashboards and alerts expect. */
 export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): string {
-  const { at_ms, pods } = usage;
+  const { atMs, pods } = usage;
   const containers = pods.flatMap((pod) => pod.containers.map((container) => ({ container, labels: containerLabels(pod, container) })));
   const root = { container: "", id: "/", image: "", name: "", namespace: "", pod: "" };
   const sample = (labels: Record<string, string>, value: number | undefined): Sample[] =>
-    value === undefined ? [] : [{ labels, value, at_ms }];
+    value === undefined ? [] : [{ labels, value, atMs }];
   const families: Family[] = CONTAINER.map(([name, type, help, value]) => ({
     name,
     type,
     help,
     samples: [
-      ...(name === "container_memory_working_set_bytes" ? sample(root, usage.workingSet_bytes) : []),
+      ...(name === "container_memory_working_set_bytes" ? sample(root, usage.workingSetBytes) : []),
       ...containers.flatMap(({ container, labels }) => sample(labels, value(container))),
     ],
   }));
-  const cpu = [
-    { labels: root, cpu_ns: usage.cpu_ns },
-    ...containers.map(({ container, labels }) => ({ labels, cpu_ns: container.cpu_ns })),
-  ];
+  const cpu = [{ labels: root, cpuNs: usage.cpuNs }, ...containers.map(({ container, labels }) => ({ labels, cpuNs: container.cpuNs }))];
   families.push({
     name: "container_cpu_usage_seconds_total",
     type: "counter",
     help: "Cumulative cpu time consumed in seconds.",
-    samples: cpu.flatMap(({ labels, cpu_ns }) => sample({ ...labels, cpu: "total" }, cpu_ns / 1e9)),
+    samples: cpu.flatMap(({ labels, cpuNs }) => sample({ ...labels, cpu: "total" }, cpuNs / 1e9)),
   });
   families.push({
     name: "container_memory_failures_total",
@@ -158,7 +155,7 @@ function sandboxLabels({ namespace, name: pod, sandboxId }: PodUsage): Record<st
   return { container: "", id: `/${sandboxId}`, image: SANDBOX_IMAGE, name: sandboxId, namespace, pod };
 }
 
-function machineFamilies({ cpus, memory_bytes, machineID, systemUUID, bootID }: MachineSize): Family[] {
+function machineFamilies({ cpus, memoryBytes, machineID, systemUUID, bootID }: MachineSize): Family[] {
   const labels = { boot_id: bootID, machine_id: machineID, system_uuid: systemUUID };
   return [
     { name: "machine_cpu_cores", type: "gauge", help: "Number of logical CPU cores.", samples: [{ labels, value: cpus }] },
@@ -166,7 +163,7 @@ function machineFamilies({ cpus, memory_bytes, machineID, systemUUID, bootID }: 
       name: "machine_memory_bytes",
       type: "gauge",
       help: "Amount of memory installed on the machine.",
-      samples: [{ labels, value: memory_bytes }],
+      samples: [{ labels, value: memoryBytes }],
     },
   ];
 }

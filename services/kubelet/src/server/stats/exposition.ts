@@ -9,7 +9,7 @@ export interface Family {
 export interface Sample {
   labels: Record<string, string>;
   value: number;
-  at_ms?: number;
+  atMs?: number;
 }
 
 export const EXPOSITION = "text/plain; version=0.0.4; charset=utf-8";
@@ -27,8 +27,8 @@ export function exposition(families: readonly Family[]): string {
     .join("");
 }
 
-function line(name: string, { labels, value, at_ms }: Sample): string {
+function line(name: string, { labels, value, atMs }: Sample): string {
   const pairs = Object.entries(labels).map(([label, text]) => `${label}="${quote(text)}"`);
-  const time = at_ms === undefined ? "" : ` ${Math.round(at_ms)}`;
+  const time = atMs === undefined ? "" : ` ${Math.round(atMs)}`;
   return `${name}${pairs.length > 0 ? `{${pairs.join(",")}}` : ""} ${value}${time}\n`;
 }

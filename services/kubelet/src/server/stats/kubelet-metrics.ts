@@ -44,7 +44,7 @@ export class KubeletMetrics {
   readonly registry = new Registry();
   readonly probes = new Registry();
   private readonly clock: Clock;
-  private relisted_ms: number | undefined;
+  private relistedMs: number | undefined;
   private readonly operations = this.counter(
     "kubelet_runtime_operations_total",
     "Cumulative number of runtime operations by operation type.",
@@ -172,7 +172,7 @@ export class KubeletMetrics {
     for (const [method, operation_type] of Object.entries(OPERATIONS)) {
       const call = (runtime[method as keyof Runtime] as (...args: unknown[]) => Promise<unknown>).bind(runtime);
       wrapped[method] = async (...args: unknown[]) => {
-        const started_ms = this.clock.monotonic();
+        const startedMs = this.clock.monotonic();
         this.operations.inc({ operation_type });
         try {
           return await call(...args);
@@ -180,17 +180,17 @@ export class KubeletMetrics {
           this.errors.inc({ operation_type });
           throw error;
         } finally {
-          this.operationSeconds.observe({ operation_type }, (this.clock.monotonic() - started_ms) / 1000);
+          this.operationSeconds.observe({ operation_type }, (this.clock.monotonic() - startedMs) / 1000);
         }
       };
     }
     // The runtime creates and removes a pod's cgroup as part of its sandbox, so only updates are separate operations.
     const updateCgroup: Runtime["updatePodSandboxResources"] = async (...args) => {
-      const started_ms = this.clock.monotonic();
+      const startedMs = this.clock.monotonic();
       try {
         return await runtime.updatePodSandboxResources(...args);
       } finally {
-        this.cgroupSeconds.observe({ operation_type: "update" }, (this.clock.monotonic() - started_ms) / 1000);
+        this.cgroupSeconds.observe({ operation_type: "update" }, (this.clock.monotonic() - startedMs) / 1000);
       }
     };
     wrapped["updatePodSandboxResources"] = updateCgroup;
@@ -198,20 +198,20 @@ export class KubeletMetrics {
   }
 
   /** Records a PLEG relist, and the interval since the previous one. */
-  relisted(took_ms: number): void {
-    const now_ms = this.clock.monotonic();
-    this.relistSeconds.observe(took_ms / 1000);
-    if (this.relisted_ms !== undefined) this.relistInterval.observe((now_ms - this.relisted_ms) / 1000);
-    this.relisted_ms = now_ms;
+  relisted(tookMs: number): void {
+    const nowMs = this.clock.monotonic();
+    this.relistSeconds.observe(tookMs / 1000);
+    if (this.relistedMs !== undefined) this.relistInterval.observe((nowMs - this.relistedMs) / 1000);
+    this.relistedMs = nowMs;
   }
 
-  /** Counts a pod that runs. `took_ms` is the time since the kubelet first saw it. */
-  podStarted(took_ms: number): void {
-    this.podStartSeconds.observe(took_ms / 1000);
+  /** Counts a pod that runs. `tookMs` is the time since the kubelet first saw it. */
+  podStarted(tookMs: number): void {
+    this.podStartSeconds.observe(tookMs / 1000);
   }
 
-  podSynced(operation_type: PodOperation, took_ms: number): void {
-    this.podWorkerSeconds.observe({ operation_type }, took_ms / 1000);
+  podSynced(operation_type: PodOperation, tookMs: number): void {
+    this.podWorkerSeconds.observe({ operation_type }, tookMs / 1000);
   }
 
   evicted(eviction_signal: string): void {
@@ -220,17 +220,17 @@ export class KubeletMetrics {
 
   /**
    * Registers the metrics of a client certificate that is rotated.
-   * @param notAfter_ms when the certificate in use expires, in milliseconds since the epoch
+   * @param notAfterMs when the certificate in use expires, in milliseconds since the epoch
    * @returns a function that counts a failed renewal
    */
-  observeClientCertificate(notAfter_ms: number): () => void {
+  observeClientCertificate(notAfterMs: number): () => void {
     const { clock } = this;
     new Gauge({
       name: "kubelet_certificate_manager_client_ttl_seconds",
       help: "Seconds until the kubelet's client certificate expires. Negative if it has expired.",
       registers: [this.registry],
       collect() {
-        this.set((notAfter_ms - clock.now()) / 1000);
+        this.set((notAfterMs - clock.now()) / 1000);
       },
     });
     const errors = this.counter("kubelet_certificate_manager_client_expiration_renew_errors", "Failed renewals of the certificate.", []);
@@ -259,10 +259,10 @@ export class KubeletMetrics {
    * Counts a request.
    * @param path only the first path segment, such as "exec", to keep cardinality low
    */
-  requested(method: string, path: string, longRunning: boolean, took_ms: number): void {
+  requested(method: string, path: string, longRunning: boolean, tookMs: number): void {
     const labels = { long_running: String(longRunning), method, path, server_type: "readwrite" };
     this.requests.inc(labels);
-    this.requestSeconds.observe(labels, took_ms / 1000);
+    this.requestSeconds.observe(labels, tookMs / 1000);
   }
 
   probed({ pod, container, kind, success }: ProbeOutcome): void {

@@ -66,7 +66,7 @@ export function measuredMounter(mounter: VolumeMounter, clock: Clock, registry: 
       const state = { plugin, desired_state_of_world: true, actual_state_of_world: isMounted };
       const id = resolved.persistent?.metadata.name ?? `${uid}/${resolved.volume.name}`;
       pods.set(uid, (pods.get(uid) ?? new Map()).set(id, state));
-      const started_ms = clock.monotonic();
+      const startedMs = clock.monotonic();
       let status = "fail-unknown";
       try {
         const path = await mounter.setUp(pod, resolved, sources, isMounted);
@@ -75,7 +75,7 @@ export function measuredMounter(mounter: VolumeMounter, clock: Clock, registry: 
         return path;
       } finally {
         const labels = { migrated: "false", operation_name: "volume_mount", status, volume_plugin: plugin };
-        duration.observe(labels, (clock.monotonic() - started_ms) / 1000);
+        duration.observe(labels, (clock.monotonic() - startedMs) / 1000);
       }
     },
     async removePod(uid) {

@@ -1,15 +1,15 @@
 import type { Clock } from "@flotilla/base";
-import { type ProcStat, readStat, startTime_ms, usageOf } from "@flotilla/process/proc.ts";
+import { type ProcStat, readStat, startTimeMs, usageOf } from "@flotilla/process/proc.ts";
 import type { Runtime } from "../../cri/runtime.ts";
 
 /** The resource usage of one of the node's system daemons. */
 export interface ProcessUsage {
   name: "kubelet" | "runtime";
-  startedAt_ms: number;
-  cpu_ns: number;
+  startedAtMs: number;
+  cpuNs: number;
   /** The average CPU usage since the last sample, or else since the start of the process. */
-  cpu_nanoCores: number;
-  memory_bytes: number;
+  cpuNanoCores: number;
+  memoryBytes: number;
 }
 
 /**
@@ -20,7 +20,7 @@ export class ProcessMeter {
   private readonly clock: Clock;
   private readonly runtime: Pick<Runtime, "daemonProcess">;
   /** The latest sample of each process. Its time is monotonic, so that a change of the wall clock can't distort the next rate. */
-  private readonly last = new Map<ProcessUsage["name"], { start_ticks: string; at_ms: number; cpu_ns: number }>();
+  private readonly last = new Map<ProcessUsage["name"], { startTicks: string; atMs: number; cpuNs: number }>();
 
   constructor(clock: Clock, runtime: Pick<Runtime, "daemonProcess">) {
     this.clock = clock;
@@ -32,19 +32,19 @@ export class ProcessMeter {
     const kubelet = readStat("self");
     const runtime = daemon && readStat(daemon.pid);
     // If the runtime is in another PID namespace than the kubelet, its PID refers to another process here.
-    const isRuntime = runtime !== undefined && runtime.start_ticks === daemon?.start_ticks;
+    const isRuntime = runtime !== undefined && runtime.startTicks === daemon?.startTicks;
     return [...(kubelet ? [this.sample("kubelet", kubelet)] : []), ...(isRuntime ? [this.sample("runtime", runtime)] : [])];
   }
 
   private sample(name: ProcessUsage["name"], stat: ProcStat): ProcessUsage {
-    const { cpu_ns, memory_bytes } = usageOf(stat);
-    const now_ms = this.clock.now();
-    const at_ms = this.clock.monotonic();
-    const startedAt_ms = startTime_ms(stat, now_ms);
+    const { cpuNs, memoryBytes } = usageOf(stat);
+    const nowMs = this.clock.now();
+    const atMs = this.clock.monotonic();
+    const startedAtMs = startTimeMs(stat, nowMs);
     const known = this.last.get(name);
-    const before = known?.start_ticks === stat.start_ticks ? known : { at_ms: at_ms - (now_ms - startedAt_ms), cpu_ns: 0 };
-    this.last.set(name, { start_ticks: stat.start_ticks, at_ms, cpu_ns });
-    const seconds = Math.max(0.001, (at_ms - before.at_ms) / 1000);
-    return { name, startedAt_ms, cpu_ns, cpu_nanoCores: Math.round((cpu_ns - before.cpu_ns) / seconds), memory_bytes };
+    const before = known?.startTicks === stat.startTicks ? known : { atMs: atMs - (nowMs - startedAtMs), cpuNs: 0 };
+    this.last.set(name, { startTicks: stat.startTicks, atMs, cpuNs });
+    const seconds = Math.max(0.001, (atMs - before.atMs) / 1000);
+    return { name, startedAtMs, cpuNs, cpuNanoCores: Math.round((cpuNs - before.cpuNs) / seconds), memoryBytes };
   }
 }

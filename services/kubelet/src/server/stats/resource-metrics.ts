@@ -2,52 +2,52 @@ import { exposition, type Family, type Sample } from "./exposition.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
 /** /metrics/resource: returns the few metrics that metrics-server needs. */
-export function resourceMetrics({ at_ms, cpu_ns, workingSet_bytes, pods }: NodeUsage): string {
+export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsage): string {
   const family = (name: string, type: Family["type"], help: string, samples: Sample[]): Family => ({ name, type, help, samples });
   const ofPod = (value: (pod: PodUsage) => number): Sample[] =>
-    pods.map((pod) => ({ labels: { namespace: pod.namespace, pod: pod.name }, value: value(pod), at_ms }));
+    pods.map((pod) => ({ labels: { namespace: pod.namespace, pod: pod.name }, value: value(pod), atMs }));
   const ofContainer = (value: (container: ContainerUsage) => number): Sample[] =>
     pods.flatMap((pod) =>
       pod.containers.map((each) => ({
         labels: { container: each.name, namespace: pod.namespace, pod: pod.name },
         value: value(each),
-        at_ms,
+        atMs,
       })),
     );
   const sum = (pod: PodUsage, of: (container: ContainerUsage) => number) => pod.containers.reduce((total, each) => total + of(each), 0);
-  const node = (value: number): Sample[] => [{ labels: {}, value, at_ms }];
+  const node = (value: number): Sample[] => [{ labels: {}, value, atMs }];
   return exposition([
     family(
       "container_cpu_usage_seconds_total",
       "counter",
       "Cumulative cpu time consumed by the container in core-seconds",
-      ofContainer((c) => c.cpu_ns / 1e9),
+      ofContainer((c) => c.cpuNs / 1e9),
     ),
     family(
       "container_memory_working_set_bytes",
       "gauge",
       "Current working set of the container in bytes",
-      ofContainer((c) => c.workingSet_bytes),
+      ofContainer((c) => c.workingSetBytes),
     ),
     family(
       "container_start_time_seconds",
       "gauge",
       "Start time of the container since unix epoch in seconds",
-      ofContainer((c) => c.startedAt_ms / 1000),
+      ofContainer((c) => c.startedAtMs / 1000),
     ),
-    family("node_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed by the node in core-seconds", node(cpu_ns / 1e9)),
-    family("node_memory_working_set_bytes", "gauge", "Current working set of the node in bytes", node(workingSet_bytes)),
+    family("node_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed by the node in core-seconds", node(cpuNs / 1e9)),
+    family("node_memory_working_set_bytes", "gauge", "Current working set of the node in bytes", node(workingSetBytes)),
     family(
       "pod_cpu_usage_seconds_total",
       "counter",
       "Cumulative cpu time consumed by the pod in core-seconds",
-      ofPod((pod) => sum(pod, (c) => c.cpu_ns / 1e9)),
+      ofPod((pod) => sum(pod, (c) => c.cpuNs / 1e9)),
     ),
     family(
       "pod_memory_working_set_bytes",
       "gauge",
       "Current working set of the pod in bytes",
-      ofPod((pod) => sum(pod, (c) => c.workingSet_bytes)),
+      ofPod((pod) => sum(pod, (c) => c.workingSetBytes)),
     ),
     family("resource_scrape_error", "gauge", "1 if there was an error while getting container metrics, 0 otherwise", [
       { labels: {}, value: 0 },

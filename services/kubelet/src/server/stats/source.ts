@@ -13,11 +13,11 @@ export interface ContainerUsage {
   name: string;
   id: string;
   image: string;
-  startedAt_ms: number;
-  cpu_ns: number;
+  startedAtMs: number;
+  cpuNs: number;
   /** The average CPU usage since the last sample. */
-  cpu_nanoCores: number;
-  workingSet_bytes: number;
+  cpuNanoCores: number;
+  workingSetBytes: number;
   writable: { bytes: number; inodes: number };
   cgroup: CgroupUsage | undefined;
 }
@@ -33,14 +33,14 @@ export interface PodUsage {
 }
 
 interface Totals {
-  cpu_ns: number;
-  cpu_nanoCores: number;
-  workingSet_bytes: number;
+  cpuNs: number;
+  cpuNanoCores: number;
+  workingSetBytes: number;
 }
 
 /** The totals are those of the node's cgroup, or without one those of its pods. The host's would include other nodes. */
 export interface NodeUsage extends Totals {
-  at_ms: number;
+  atMs: number;
   /** The CPU time includes terminated pods. */
   allPods: Totals;
   cgroup: CgroupUsage | undefined;
@@ -51,11 +51,11 @@ export interface NodeUsage extends Totals {
 /** The shortest time between two samples. CPU usage is computed from their difference. */
 const SAMPLE_MS = 250;
 /** A sample that is older than this isn't used to compute the current CPU usage. */
-const SAMPLE_MAX_MS = 60_000;
+const MAX_SAMPLE_MS = 60_000;
 
 interface Sample {
-  at_ms: number;
-  cpu_ns: Map<string, number>;
+  atMs: number;
+  cpuNs: Map<string, number>;
   node: Totals | undefined;
 }
 
@@ -69,7 +69,7 @@ export class UsageSource {
   private readonly deps: UsageDeps;
   private readonly nodeCgroup: string | undefined;
   private last: Sample | undefined;
-  private total_ns = 0;
+  private totalNs = 0;
   private readonly processes = new Map<string, number | undefined>();
   private reading: Promise<NodeUsage> | undefined;
 
@@ -87,46 +87,46 @@ export class UsageSource {
 
   private async measure(): Promise<NodeUsage> {
     const { clock, runtime } = this.deps;
-    const age_ms = this.last ? clock.monotonic() - this.last.at_ms : Number.POSITIVE_INFINITY;
-    if (age_ms > SAMPLE_MAX_MS) {
+    const ageMs = this.last ? clock.monotonic() - this.last.atMs : Number.POSITIVE_INFINITY;
+    if (ageMs > MAX_SAMPLE_MS) {
       this.advance(await runtime.listContainerStats());
       await sleep(clock, SAMPLE_MS);
-    } else if (age_ms < SAMPLE_MS) await sleep(clock, SAMPLE_MS - age_ms);
+    } else if (ageMs < SAMPLE_MS) await sleep(clock, SAMPLE_MS - ageMs);
     const stats = await runtime.listContainerStats();
     const rates = this.advance(stats);
     const pods = await this.pods(stats, rates);
     const containers = pods.flatMap((pod) => pod.containers);
     const sum = (of: (container: ContainerUsage) => number) => containers.reduce((total, container) => total + of(container), 0);
     const allPods = {
-      cpu_ns: this.total_ns,
-      cpu_nanoCores: sum((container) => container.cpu_nanoCores),
-      workingSet_bytes: sum((container) => container.workingSet_bytes),
+      cpuNs: this.totalNs,
+      cpuNanoCores: sum((container) => container.cpuNanoCores),
+      workingSetBytes: sum((container) => container.workingSetBytes),
     };
     const node = this.last?.node;
     const cgroup = node && this.nodeCgroup ? await readCgroupAt(this.nodeCgroup) : undefined;
-    return { at_ms: clock.now(), ...(node ?? allPods), allPods, cgroup, pressures: cgroup?.pressures ?? (await nodePressures()), pods };
+    return { atMs: clock.now(), ...(node ?? allPods), allPods, cgroup, pressures: cgroup?.pressures ?? (await nodePressures()), pods };
   }
 
   /** Reads the node's cgroup. @param seconds the time since the last sample */
   private nodeTotals(seconds: number): Totals | undefined {
     const usage = this.nodeCgroup ? readUsage(this.nodeCgroup) : undefined;
     if (!usage) return undefined;
-    const used_ns = Math.max(0, usage.cpu_ns - (this.last?.node?.cpu_ns ?? usage.cpu_ns));
-    return { cpu_ns: usage.cpu_ns, cpu_nanoCores: Math.round(used_ns / seconds), workingSet_bytes: usage.memory_bytes };
+    const usedNs = Math.max(0, usage.cpuNs - (this.last?.node?.cpuNs ?? usage.cpuNs));
+    return { cpuNs: usage.cpuNs, cpuNanoCores: Math.round(usedNs / seconds), workingSetBytes: usage.memoryBytes };
   }
 
   /** Takes a new sample. Returns the CPU usage of each container since the last one, in nanocores. */
   private advance(stats: readonly cri.ContainerStats[]): Map<string, number> {
     const before = this.last;
-    const at_ms = this.deps.clock.monotonic();
-    const seconds = Math.max(0.001, (at_ms - (before?.at_ms ?? at_ms)) / 1000);
-    const now: Sample = { at_ms, cpu_ns: new Map(stats.map((each) => [idOf(each), cpuOf(each)])), node: this.nodeTotals(seconds) };
+    const atMs = this.deps.clock.monotonic();
+    const seconds = Math.max(0.001, (atMs - (before?.atMs ?? atMs)) / 1000);
+    const now: Sample = { atMs, cpuNs: new Map(stats.map((each) => [idOf(each), cpuOf(each)])), node: this.nodeTotals(seconds) };
     this.last = now;
     const rates = new Map<string, number>();
-    for (const [id, cpu_ns] of now.cpu_ns) {
-      const used_ns = Math.max(0, cpu_ns - (before?.cpu_ns.get(id) ?? 0));
-      this.total_ns += used_ns;
-      rates.set(id, before?.cpu_ns.has(id) ? Math.round(used_ns / seconds) : 0);
+    for (const [id, cpuNs] of now.cpuNs) {
+      const usedNs = Math.max(0, cpuNs - (before?.cpuNs.get(id) ?? 0));
+      this.totalNs += usedNs;
+      rates.set(id, before?.cpuNs.has(id) ? Math.round(usedNs / seconds) : 0);
     }
     return rates;
   }
@@ -158,10 +158,10 @@ export class UsageSource {
         name,
         id,
         image: observed?.image ?? "",
-        startedAt_ms: observed?.startedAt_ms ?? 0,
-        cpu_ns: cpuOf(each),
-        cpu_nanoCores: rates.get(id) ?? 0,
-        workingSet_bytes: Number(each.memory?.workingSetBytes?.value ?? 0),
+        startedAtMs: observed?.startedAtMs ?? 0,
+        cpuNs: cpuOf(each),
+        cpuNanoCores: rates.get(id) ?? 0,
+        workingSetBytes: Number(each.memory?.workingSetBytes?.value ?? 0),
         writable: { bytes: Number(each.writableLayer?.usedBytes?.value ?? 0), inodes: Number(each.writableLayer?.inodesUsed?.value ?? 0) },
         cgroup,
       });

@@ -7,8 +7,8 @@ import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
 export interface SummaryInput {
   nodeName: string;
-  startedAt_ms: number;
-  memory_bytes: number;
+  startedAtMs: number;
+  memoryBytes: number;
   rootDirectory: string;
 }
 
@@ -22,14 +22,14 @@ export async function summaryOf(
   input: SummaryInput,
   onlyCpuAndMemory: boolean,
 ): Promise<object> {
-  const time = rfc3339(usage.at_ms);
+  const time = rfc3339(usage.atMs);
   const disk = onlyCpuAndMemory ? undefined : await diskOf(input.rootDirectory, time);
   const cpu = cpuAt(time);
   const io = (psi: PressureStall | undefined) => (psi ? { io: { time, psi } } : {});
   const container = (each: ContainerUsage) => ({
     name: each.name,
-    startTime: rfc3339(each.startedAt_ms),
-    cpu: cpu(each.cpu_nanoCores, each.cpu_ns, each.cgroup?.pressures?.cpu),
+    startTime: rfc3339(each.startedAtMs),
+    cpu: cpu(each.cpuNanoCores, each.cpuNs, each.cgroup?.pressures?.cpu),
     memory: { time, ...memoryOf([each]), psi: each.cgroup?.pressures?.memory },
     ...io(each.cgroup?.pressures?.io),
     ...(disk && { rootfs: { ...disk, usedBytes: each.writable.bytes, inodesUsed: each.writable.inodes } }),
@@ -38,36 +38,36 @@ export async function summaryOf(
     const sum = (of: (container: ContainerUsage) => number) => each.containers.reduce((total, one) => total + of(one), 0);
     return {
       podRef: { name: each.name, namespace: each.namespace, uid: each.uid },
-      startTime: rfc3339(Math.min(...each.containers.map(({ startedAt_ms }) => startedAt_ms))),
+      startTime: rfc3339(Math.min(...each.containers.map(({ startedAtMs }) => startedAtMs))),
       containers: each.containers.map(container),
       cpu: cpu(
-        sum((one) => one.cpu_nanoCores),
-        sum((one) => one.cpu_ns),
+        sum((one) => one.cpuNanoCores),
+        sum((one) => one.cpuNs),
       ),
       memory: { time, ...memoryOf(each.containers) },
       ...(onlyCpuAndMemory ? {} : { network: networkOf(each.interfaces, time) }),
     };
   };
-  const available = Math.max(0, input.memory_bytes - usage.workingSet_bytes);
+  const available = Math.max(0, input.memoryBytes - usage.workingSetBytes);
   const podsMemory = { time, availableBytes: available, ...memoryOf(usage.pods.flatMap(({ containers }) => containers)) };
   const memory = usage.cgroup ? { ...podsMemory, ...memoryOf([usage]) } : podsMemory;
-  const systemContainer = ({ name, startedAt_ms, cpu_nanoCores, cpu_ns, memory_bytes }: ProcessUsage) => ({
+  const systemContainer = ({ name, startedAtMs, cpuNanoCores, cpuNs, memoryBytes }: ProcessUsage) => ({
     name,
-    startTime: rfc3339(startedAt_ms),
-    cpu: cpu(cpu_nanoCores, cpu_ns),
-    memory: { time, usageBytes: memory_bytes, workingSetBytes: memory_bytes, rssBytes: memory_bytes },
+    startTime: rfc3339(startedAtMs),
+    cpu: cpu(cpuNanoCores, cpuNs),
+    memory: { time, usageBytes: memoryBytes, workingSetBytes: memoryBytes, rssBytes: memoryBytes },
   });
   const allPods = {
     name: "pods",
-    startTime: rfc3339(input.startedAt_ms),
-    cpu: cpu(usage.allPods.cpu_nanoCores, usage.allPods.cpu_ns),
+    startTime: rfc3339(input.startedAtMs),
+    cpu: cpu(usage.allPods.cpuNanoCores, usage.allPods.cpuNs),
     memory: podsMemory,
   };
   const node = {
     nodeName: input.nodeName,
     systemContainers: [...processes.map(systemContainer), allPods],
-    startTime: rfc3339(input.startedAt_ms),
-    cpu: cpu(usage.cpu_nanoCores, usage.cpu_ns, usage.pressures.cpu),
+    startTime: rfc3339(input.startedAtMs),
+    cpu: cpu(usage.cpuNanoCores, usage.cpuNs, usage.pressures.cpu),
     memory: { ...memory, psi: usage.pressures.memory },
     ...io(usage.pressures.io),
     ...(disk && { fs: disk, runtime: { imageFs: disk } }),
@@ -76,10 +76,10 @@ export async function summaryOf(
 }
 
 /** Returns a function that formats the CPU usage at this time. */
-const cpuAt = (time: string) => (cpu_nanoCores: number, cpu_ns: number, psi?: PressureStall) => ({
+const cpuAt = (time: string) => (cpuNanoCores: number, cpuNs: number, psi?: PressureStall) => ({
   time,
-  usageNanoCores: cpu_nanoCores,
-  usageCoreNanoSeconds: Math.round(cpu_ns),
+  usageNanoCores: cpuNanoCores,
+  usageCoreNanoSeconds: Math.round(cpuNs),
   psi,
 });
 
@@ -87,11 +87,11 @@ const cpuAt = (time: string) => (cpu_nanoCores: number, cpu_ns: number, psi?: Pr
  * Returns what these containers use together. Clients expect all of these fields. If a container's cgroup can't be read, only its working
  * set is known, which then also counts as its usage.
  */
-function memoryOf<T extends Pick<ContainerUsage, "cgroup" | "workingSet_bytes">>(containers: readonly T[]): object {
+function memoryOf<T extends Pick<ContainerUsage, "cgroup" | "workingSetBytes">>(containers: readonly T[]): object {
   const sum = (of: (container: T) => number | undefined) => containers.reduce((total, one) => total + (of(one) ?? 0), 0);
   return {
-    usageBytes: sum((one) => one.cgroup?.memory.usage ?? one.workingSet_bytes),
-    workingSetBytes: sum((one) => one.workingSet_bytes),
+    usageBytes: sum((one) => one.cgroup?.memory.usage ?? one.workingSetBytes),
+    workingSetBytes: sum((one) => one.workingSetBytes),
     rssBytes: sum((one) => one.cgroup?.memory.rss),
     pageFaults: sum((one) => one.cgroup?.faults.minor),
     majorPageFaults: sum((one) => one.cgroup?.faults.major),

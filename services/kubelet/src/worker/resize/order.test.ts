@@ -5,10 +5,10 @@ import { comparePendingResizes, type PendingResize } from "./order.ts";
 
 const pod = (cpu: string, priority: number, limits?: object) =>
   ({ spec: { priority, containers: [{ name: "c", resources: { requests: { cpu, memory: "1Mi" }, limits } }] } }) as unknown as Pod;
-const waiting = (since_ms: number, wants: string, priority = 0, limits?: object): PendingResize => ({
+const waiting = (sinceMs: number, wants: string, priority = 0, limits?: object): PendingResize => ({
   desired: pod(wants, priority, limits),
   allocated: pod("2", priority, limits),
-  since_ms,
+  sinceMs,
 });
 
 test("pending resizes are admitted in the right order", () => {

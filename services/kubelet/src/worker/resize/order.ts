@@ -8,7 +8,7 @@ export interface PendingResize {
   desired: Pod;
   /** The pod with its allocated resources. */
   allocated: Pod;
-  since_ms: number;
+  sinceMs: number;
 }
 
 const QOS = ["Guaranteed", "Burstable", "BestEffort"];
@@ -31,6 +31,6 @@ export function comparePendingResizes(a: PendingResize, b: PendingResize): numbe
     Number(needsNoMoreResources(b)) - Number(needsNoMoreResources(a)) ||
     priority(b) - priority(a) ||
     qos(a) - qos(b) ||
-    a.since_ms - b.since_ms
+    a.sinceMs - b.sinceMs
   );
 }

@@ -31,7 +31,7 @@ export class PodResources {
   /** Set while a resize is in progress. `error` is the reason why it can't complete. */
   progress: { error?: string; generation: Int64 | undefined } | undefined;
   private allocated: AllocatedResources | undefined;
-  private since_ms = 0;
+  private sinceMs = 0;
   /** The actual resources, by container ID. Pod-level resources have the key `POD_LEVEL`. */
   private readonly applied = new Map<string, Requirements>();
   private readonly cgroup = new PodCgroup();
@@ -47,7 +47,7 @@ export class PodResources {
 
   /** Returns the pod's entry in the queue of pending resizes, or undefined if it has none. */
   waiting(desired: Pod): PendingResize | undefined {
-    return this.pending && { desired, allocated: this.pod(desired), since_ms: this.since_ms };
+    return this.pending && { desired, allocated: this.pod(desired), sinceMs: this.sinceMs };
   }
 
   appliedTo(id = POD_LEVEL): Requirements | undefined {
@@ -72,7 +72,7 @@ export class PodResources {
     const rejection = checkResize(desired, others(), deps.node.allocatable());
     if (rejection) {
       if (!jsonEqual(rejection, this.pending)) recordResizeEvent(deps, desired, "Warning", rejection.reason, rejection.message);
-      if (!this.pending) this.since_ms = deps.clock.monotonic();
+      if (!this.pending) this.sinceMs = deps.clock.monotonic();
       this.pending = rejection;
       return false;
     }

@@ -26,7 +26,7 @@ const APPROVAL_ANNOTATION = "api-approved.kubernetes.io";
 const PROTECTED_GROUP = /(^|\.)(k8s\.io|kubernetes\.io)$/;
 const WITH_HOST = /^[^:/]+:\/\/(?:[^/?]*@)?[^/?@]+(?:[/?]|$)/;
 const WRONG_NAME = 'must be spec.names.plural+"."+spec.group';
-const WARNING_BYTES_MAX = 256;
+const MAX_WARNING_BYTES = 256;
 
 export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors): void {
   const spec: Partial<Spec> = crd.spec ?? {};
@@ -122,7 +122,7 @@ function validateVersion(version: Spec["versions"][number], at: string, errors: 
   if (warning === undefined) return;
   const problem = (text: string) => errors.invalid(`${at}.deprecationWarning`, warning, text);
   if (!deprecated) return problem("can only be set for deprecated versions");
-  if (byteLength(warning) > WARNING_BYTES_MAX) problem(`must be <= ${WARNING_BYTES_MAX} characters long`);
+  if (byteLength(warning) > MAX_WARNING_BYTES) problem(`must be <= ${MAX_WARNING_BYTES} characters long`);
   if (warning === "") problem("must not be an empty string");
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(warning);
   if (!unprintable) return;

@@ -53,7 +53,7 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
   ],
   table: horizontalPodAutoscalers.columns.map((column, index) => ({
     ...column,
-    cell: (autoscaler, now_ms) => horizontalPodAutoscalers.row(v2(autoscaler), now_ms)[index]!,
+    cell: (autoscaler, nowMs) => horizontalPodAutoscalers.row(v2(autoscaler), nowMs)[index]!,
   })),
   defaults(autoscaler) {
     dropAnnotations(autoscaler.metadata, UNUSED_ANNOTATIONS);

@@ -20,8 +20,8 @@ const SOURCES: Record<string, "object" | "pods" | "resource" | "containerResourc
   Pods: "pods",
   Resource: "resource",
 };
-const WINDOW_MAX_SECONDS = 3600;
-const PERIOD_MAX_SECONDS = 1800;
+const MAX_WINDOW_SECONDS = 3600;
+const MAX_PERIOD_SECONDS = 1800;
 const MISSING_TARGET = {
   object: "must set either a target value or averageValue",
   external: "must set either a target value for metric or a per-pod target",
@@ -153,11 +153,11 @@ function validateIdentifier(metric: Identifier | undefined, field: string, error
 }
 
 function validateRules(rules: Rules, field: string, errors: FieldErrors): void {
-  const { stabilizationWindowSeconds: window_seconds, selectPolicy, policies = [], tolerance } = rules;
-  if (window_seconds !== undefined) {
+  const { stabilizationWindowSeconds: windowSeconds, selectPolicy, policies = [], tolerance } = rules;
+  if (windowSeconds !== undefined) {
     const at = `${field}.stabilizationWindowSeconds`;
-    if (window_seconds < 0) errors.invalid(at, window_seconds, "must be greater than or equal to zero");
-    if (window_seconds > WINDOW_MAX_SECONDS) errors.invalid(at, window_seconds, `must be less than or equal to ${WINDOW_MAX_SECONDS}`);
+    if (windowSeconds < 0) errors.invalid(at, windowSeconds, "must be greater than or equal to zero");
+    if (windowSeconds > MAX_WINDOW_SECONDS) errors.invalid(at, windowSeconds, `must be less than or equal to ${MAX_WINDOW_SECONDS}`);
   }
   if (selectPolicy !== undefined && !["Max", "Min", "Disabled"].includes(selectPolicy)) {
     errors.notSupported(`${field}.selectPolicy`, selectPolicy, ["Disabled", "Max", "Min"]);
@@ -168,8 +168,8 @@ function validateRules(rules: Rules, field: string, errors: FieldErrors): void {
     if (type !== "Pods" && type !== "Percent") errors.notSupported(`${at}.type`, type ?? "", ["Percent", "Pods"]);
     if (!(value > 0)) errors.invalid(`${at}.value`, value ?? 0, "must be greater than zero");
     if (!(periodSeconds > 0)) errors.invalid(`${at}.periodSeconds`, periodSeconds ?? 0, "must be greater than zero");
-    if (periodSeconds > PERIOD_MAX_SECONDS) {
-      errors.invalid(`${at}.periodSeconds`, periodSeconds, `must be less than or equal to ${PERIOD_MAX_SECONDS}`);
+    if (periodSeconds > MAX_PERIOD_SECONDS) {
+      errors.invalid(`${at}.periodSeconds`, periodSeconds, `must be less than or equal to ${MAX_PERIOD_SECONDS}`);
     }
   });
   if (tolerance !== undefined && parseQuantity(tolerance).nanos < 0n) errors.invalid(`${field}.tolerance`, tolerance, NON_NEGATIVE);

@@ -17,7 +17,7 @@ export const cronJobs = defineResource(CronJobs, {
     column("Timezone", ({ spec }) => spec?.timeZone ?? NONE),
     column("Suspend", ({ spec }) => (spec?.suspend === undefined ? UNSET : spec.suspend ? "True" : "False"), { type: "boolean" }),
     column("Active", ({ status }) => status?.active?.length ?? 0, { type: "integer" }),
-    column("Last Schedule", ({ status }, now_ms) => (status?.lastScheduleTime ? ageOf(status.lastScheduleTime, now_ms) : NONE)),
+    column("Last Schedule", ({ status }, nowMs) => (status?.lastScheduleTime ? ageOf(status.lastScheduleTime, nowMs) : NONE)),
     ageColumn(),
     wideColumn("Containers", ({ spec }) => containerNames(spec?.jobTemplate?.spec?.template?.spec)),
     wideColumn("Images", ({ spec }) => containerImages(spec?.jobTemplate?.spec?.template?.spec)),

@@ -32,8 +32,8 @@ for (const [text, message] of BAD) {
 }
 
 test("intervals are whole seconds", () => {
-  assert.deepEqual(parseCron("@every 1h30m"), { every_ms: 5_400_000 });
-  assert.deepEqual(parseCron("@every 10ms"), { every_ms: 1000 });
+  assert.deepEqual(parseCron("@every 1h30m"), { everyMs: 5_400_000 });
+  assert.deepEqual(parseCron("@every 10ms"), { everyMs: 1000 });
 });
 
 test("time zones", () => assert.deepEqual(["Europe/Berlin", "Etc/UTC", "Mars/Base", "+01:00"].map(isTimeZone), [true, true, false, false]));

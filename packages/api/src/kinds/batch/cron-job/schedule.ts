@@ -29,7 +29,7 @@ export interface CronSchedule {
 
 /** A schedule such as "@every 1h30m". It gives the interval between runs, which is at least a second. */
 export interface CronInterval {
-  readonly every_ms: number;
+  readonly everyMs: number;
 }
 
 export interface CronOptions {
@@ -68,7 +68,7 @@ const DESCRIPTORS: Record<string, string> = {
 export function parseCron(text: string, options: CronOptions = {}): CronSchedule | CronInterval {
   if (text === "") throw new CronError("empty spec string");
   const spec = /^(?:CRON_)?TZ=/.test(text) ? withoutZone(text) : text;
-  if (spec.startsWith("@every ")) return { every_ms: parseEvery(spec) };
+  if (spec.startsWith("@every ")) return { everyMs: parseEvery(spec) };
   const expanded = spec.startsWith("@") ? DESCRIPTORS[spec] : spec;
   if (expanded === undefined) throw new CronError(`unrecognized descriptor: ${spec}`);
   const parts: string[] = expanded.match(/\S+/g) ?? [];
@@ -115,12 +115,12 @@ export function isTimeZone(name: string): boolean {
   }
 }
 
-const DURATION_NANOS_MAX = 2 ** 63;
+const MAX_DURATION_NANOS = 2 ** 63;
 
 function parseEvery(spec: string): number {
   const text = spec.slice("@every ".length);
   const nanos = parseDurationNanos(text);
-  if (nanos === undefined || Math.abs(Number(nanos)) > DURATION_NANOS_MAX) {
+  if (nanos === undefined || Math.abs(Number(nanos)) > MAX_DURATION_NANOS) {
     throw new CronError(`failed to parse duration ${spec}: time: invalid duration ${JSON.stringify(text)}`);
   }
   return Math.max(1, Number(nanos / 1_000_000_000n)) * 1000;

@@ -23,8 +23,8 @@ const NEXT: [schedule: string, zone: string | undefined, after: string, next: st
 ];
 for (const [text, zone, after, expected] of NEXT) {
   test(`${text} ${zone ?? ""} after ${after}`, () => {
-    const next_ms = new Schedule(text, zone).next_ms(Date.parse(after));
-    assert.equal(next_ms && new Date(next_ms).toISOString().replace(".000", ""), expected);
+    const nextMs = new Schedule(text, zone).nextMs(Date.parse(after));
+    assert.equal(nextMs && new Date(nextMs).toISOString().replace(".000", ""), expected);
   });
 }
 
@@ -34,19 +34,19 @@ test("the latest missed start is found, however many there are", () => {
   const latest = (text: string, after: string, now: string) => new Schedule(text, undefined).latest(at(after), at(now));
   assert.deepEqual(latest("0 * * * *", "2026-01-01T00:30:00Z", "2026-01-01T00:59:00Z"), { tooMany: false });
   assert.deepEqual(latest("0 * * * *", "2026-01-01T00:30:00Z", "2026-01-01T03:10:00Z"), {
-    due_ms: at("2026-01-01T03:00:00Z"),
+    dueMs: at("2026-01-01T03:00:00Z"),
     tooMany: false,
   });
   assert.deepEqual(latest("* * * * *", "2016-01-01T00:00:00Z", "2026-01-01T03:10:10Z"), {
-    due_ms: at("2026-01-01T03:10:00Z"),
+    dueMs: at("2026-01-01T03:10:00Z"),
     tooMany: true,
   });
   assert.deepEqual(latest("0 0 1 * *", "1980-01-01T00:00:00Z", "2026-01-31T00:00:00Z"), {
-    due_ms: at("2026-01-01T00:00:00Z"),
+    dueMs: at("2026-01-01T00:00:00Z"),
     tooMany: true,
   });
   assert.deepEqual(latest("@every 7m", "2020-01-01T00:00:00Z", "2020-01-02T00:00:00Z"), {
-    due_ms: at("2020-01-01T23:55:00Z"),
+    dueMs: at("2020-01-01T23:55:00Z"),
     tooMany: true,
   });
 });
@@ -58,7 +58,7 @@ test("a scheduled time is written in the schedule's own time zone", () => {
 
 test("a sixth field in front gives the seconds, if the caller allows it", () => {
   const next = (text: string, after: string) =>
-    new Date(new Schedule(text, undefined, { seconds: true }).next_ms(at(after))!).toISOString().slice(11, 19);
+    new Date(new Schedule(text, undefined, { seconds: true }).nextMs(at(after))!).toISOString().slice(11, 19);
   assert.equal(next("*/20 * * * * *", "2026-01-01T00:00:05Z"), "00:00:20");
   assert.equal(next("*/20 * * * * *", "2026-01-01T00:00:40Z"), "00:01:00");
   assert.equal(next("30 15 * * * *", "2026-01-01T00:15:30Z"), "01:15:30");

@@ -9,7 +9,7 @@ import type { CronJob } from "../types.ts";
 import { CronError, isTimeZone, parseCron } from "./schedule.ts";
 
 /** A Job's name consists of its CronJob's name and an 11-character timestamp suffix, and must have at most 63 characters. */
-const NAME_BYTES_MAX = 52;
+const MAX_NAME_BYTES = 52;
 const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
 const ZONE_IN_SCHEDULE = "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";
 
@@ -26,7 +26,7 @@ export function validateCronJob(job: CronJob, errors: FieldErrors): void {
   if (template?.manualSelector) errors.notSupported(`${at}.manualSelector`, template.manualSelector, ["nil", "false"]);
   nonNegative("spec.successfulJobsHistoryLimit", spec.successfulJobsHistoryLimit, errors);
   nonNegative("spec.failedJobsHistoryLimit", spec.failedJobsHistoryLimit, errors);
-  if (byteLength(job.metadata.name ?? "") > NAME_BYTES_MAX) {
+  if (byteLength(job.metadata.name ?? "") > MAX_NAME_BYTES) {
     errors.invalid("metadata.name", job.metadata.name, "must be no more than 52 characters");
   }
 }

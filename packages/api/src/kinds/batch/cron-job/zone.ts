@@ -32,14 +32,14 @@ export class Zone {
   }
 
   /** Returns the local time as if it were UTC. */
-  private shifted_ms(at_ms: number): number {
-    const parts = this.format.formatToParts(at_ms);
+  private shiftedMs(atMs: number): number {
+    const parts = this.format.formatToParts(atMs);
     const part = (name: Intl.DateTimeFormatPartTypes) => Number(parts.find(({ type }) => type === name)?.value);
     return Date.UTC(part("year"), part("month") - 1, part("day"), part("hour"), part("minute"), part("second"));
   }
 
-  local(at_ms: number): LocalTime {
-    const localDate = new Date(this.shifted_ms(at_ms));
+  local(atMs: number): LocalTime {
+    const localDate = new Date(this.shiftedMs(atMs));
     return {
       year: localDate.getUTCFullYear(),
       month: localDate.getUTCMonth() + 1,
@@ -54,21 +54,21 @@ export class Zone {
    * Returns the first instant of a day, which is after midnight if daylight saving time begins at midnight. Out-of-range days and months
    * roll over.
    */
-  startOfDay_ms(year: number, month: number, day: number): number {
-    const target_ms = Date.UTC(year, month - 1, day);
-    const offset_ms = (at_ms: number) => this.shifted_ms(at_ms) - at_ms;
+  startOfDayMs(year: number, month: number, day: number): number {
+    const targetMs = Date.UTC(year, month - 1, day);
+    const offsetMs = (atMs: number) => this.shiftedMs(atMs) - atMs;
     const HALF_DAY_MS = 12 * 3_600_000;
-    const offsets = [offset_ms(target_ms - 2 * HALF_DAY_MS), offset_ms(target_ms + 2 * HALF_DAY_MS)];
-    const starts = offsets.map((offset) => target_ms - offset).sort((a, b) => a - b);
-    return starts.find((start_ms) => this.shifted_ms(start_ms) >= target_ms) ?? Math.max(...starts);
+    const offsets = [offsetMs(targetMs - 2 * HALF_DAY_MS), offsetMs(targetMs + 2 * HALF_DAY_MS)];
+    const starts = offsets.map((offset) => targetMs - offset).sort((a, b) => a - b);
+    return starts.find((startMs) => this.shiftedMs(startMs) >= targetMs) ?? Math.max(...starts);
   }
 
   /** Formats a time such as "2026-01-02T03:04:05+01:00". */
-  rfc3339(at_ms: number): string {
-    const shifted_ms = this.shifted_ms(at_ms);
-    const offset = Math.round((shifted_ms - Math.floor(at_ms / 1000) * 1000) / 60_000);
+  rfc3339(atMs: number): string {
+    const shiftedMs = this.shiftedMs(atMs);
+    const offset = Math.round((shiftedMs - Math.floor(atMs / 1000) * 1000) / 60_000);
     const pad = (value: number) => String(Math.floor(Math.abs(value))).padStart(2, "0");
     const suffix = offset === 0 ? "Z" : `${offset < 0 ? "-" : "+"}${pad(offset / 60)}:${pad(offset % 60)}`;
-    return new Date(shifted_ms).toISOString().slice(0, 19) + suffix;
+    return new Date(shiftedMs).toISOString().slice(0, 19) + suffix;
   }
 }

@@ -76,7 +76,7 @@ function completions({ spec, status: { succeeded = 0 } = {} }: Job): string {
   return parallelism > 1 ? `${succeeded}/1 of ${parallelism}` : `${succeeded}/1`;
 }
 
-function duration({ status: { startTime, completionTime } = {} }: Job, now_ms: number): string {
+function duration({ status: { startTime, completionTime } = {} }: Job, nowMs: number): string {
   if (!startTime) return "";
-  return humanDuration((completionTime ? Date.parse(completionTime) : now_ms) - Date.parse(startTime));
+  return humanDuration((completionTime ? Date.parse(completionTime) : nowMs) - Date.parse(startTime));
 }

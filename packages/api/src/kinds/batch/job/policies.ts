@@ -13,10 +13,10 @@ import { countIndexes } from "./indexes.ts";
 type JobSpec = Partial<NonNullable<Job["spec"]>>;
 type FailureRule = NonNullable<JobSpec["podFailurePolicy"]>["rules"][number];
 
-const RULES_MAX = 20;
-const EXIT_CODES_MAX = 255;
-const PATTERNS_MAX = 20;
-const INDEXES_BYTES_MAX = 64 * 1024;
+const MAX_RULES = 20;
+const MAX_EXIT_CODES = 255;
+const MAX_PATTERNS = 20;
+const MAX_INDEXES_BYTES = 64 * 1024;
 const ACTIONS = ["Count", "FailIndex", "FailJob", "Ignore"];
 const OPERATORS = ["In", "NotIn"];
 const STATUSES = ["False", "True", "Unknown"];
@@ -32,7 +32,7 @@ export function validatePodFailurePolicy(spec: JobSpec, field: string, errors: F
   const rules = spec.podFailurePolicy?.rules ?? [];
   const pod = spec.template?.spec;
   const names = new Set([...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].map(({ name }) => name));
-  if (rules.length > RULES_MAX) errors.tooMany(`${field}.rules`, rules.length, RULES_MAX);
+  if (rules.length > MAX_RULES) errors.tooMany(`${field}.rules`, rules.length, MAX_RULES);
   rules.forEach((rule, index) => {
     validateRule(rule, spec, names, `${field}.rules[${index}]`, errors);
   });
@@ -45,7 +45,7 @@ function validateRule(rule: FailureRule, spec: JobSpec, names: ReadonlySet<strin
   }
   const patterns = rule.onPodConditions ?? [];
   if (rule.onExitCodes) validateExitCodes(rule.onExitCodes, names, `${field}.onExitCodes`, errors);
-  if (patterns.length > PATTERNS_MAX) errors.tooMany(`${field}.onPodConditions`, patterns.length, PATTERNS_MAX);
+  if (patterns.length > MAX_PATTERNS) errors.tooMany(`${field}.onPodConditions`, patterns.length, MAX_PATTERNS);
   patterns.forEach(({ type, status }, index) => {
     const at = `${field}.onPodConditions[${index}]`;
     errors.invalidEach(`${at}.type`, type ?? "", qualifiedNameErrors(type ?? ""));
@@ -69,7 +69,7 @@ function validateExitCodes(codes: ExitCodes, names: ReadonlySet<string>, field: 
     errors.invalid(`${field}.containerName`, containerName, "must be one of the container or initContainer names in the pod template");
   }
   if (values.length === 0) errors.invalid(`${field}.values`, asSent(codes, "values"), "at least one value is required");
-  else if (values.length > EXIT_CODES_MAX) errors.tooMany(`${field}.values`, values.length, EXIT_CODES_MAX);
+  else if (values.length > MAX_EXIT_CODES) errors.tooMany(`${field}.values`, values.length, MAX_EXIT_CODES);
   const repeated = repeatedIndexes(values);
   values.forEach((value, index) => {
     if (operator === "In" && value === 0) errors.invalid(`${field}.values[${index}]`, value, "must not be 0 for the In operator");
@@ -84,7 +84,7 @@ export function validateSuccessPolicy(spec: JobSpec, field: string, errors: Fiel
   const rules = spec.successPolicy?.rules ?? [];
   const completions = spec.completions ?? 0;
   if (rules.length === 0) errors.required(`${field}.rules`, "at least one rules must be specified when the successPolicy is specified");
-  if (rules.length > RULES_MAX) errors.tooMany(`${field}.rules`, rules.length, RULES_MAX);
+  if (rules.length > MAX_RULES) errors.tooMany(`${field}.rules`, rules.length, MAX_RULES);
   rules.forEach(({ succeededCount: count, succeededIndexes: indexes }, index) => {
     const at = `${field}.rules[${index}]`;
     if (count === undefined && indexes === undefined) {
@@ -105,7 +105,7 @@ export function validateSuccessPolicy(spec: JobSpec, field: string, errors: Fiel
 
 /** Returns the number of indexes in the list, or 0 if it fails to parse. */
 function validateIndexes(text: string, completions: number, field: string, errors: FieldErrors): number {
-  if (byteLength(text) > INDEXES_BYTES_MAX) errors.tooLong(field, INDEXES_BYTES_MAX);
+  if (byteLength(text) > MAX_INDEXES_BYTES) errors.tooLong(field, MAX_INDEXES_BYTES);
   const total = countIndexes(text, completions);
   if (typeof total === "number") return total;
   errors.invalid(field, text, `error parsing succeededIndexes: ${total}`);

@@ -25,11 +25,11 @@ import { validatePodFailurePolicy, validateSuccessPolicy } from "./policies.ts";
 
 export type JobSpec = NonNullable<Job["spec"]>;
 
-const INDEXED_PARALLELISM_MAX = 100_000;
-const FAILED_INDEXES_MAX = 100_000;
-const COMPLETIONS_SOFT_MAX = 100_000;
-const PARALLELISM_ABOVE_SOFT_MAX = 10_000;
-const MANAGED_BY_BYTES_MAX = 63;
+const MAX_INDEXED_PARALLELISM = 100_000;
+const MAX_FAILED_INDEXES = 100_000;
+const MAX_COMPLETIONS_SOFT = 100_000;
+const MAX_PARALLELISM_ABOVE_SOFT = 10_000;
+const MAX_MANAGED_BY_BYTES = 63;
 const COUNTS = ["parallelism", "completions", "activeDeadlineSeconds", "backoffLimit", "ttlSecondsAfterFinished"] as const;
 const INDEX_COUNTS = ["backoffLimitPerIndex", "maxFailedIndexes"] as const;
 /** Fields that never change, with the types of those that are structs. */
@@ -107,7 +107,7 @@ export function validateJobSpec(spec: Partial<JobSpec>, field: string, errors: F
 
 function validateManagedBy(value: string, field: string, errors: FieldErrors): void {
   validateDomainPath(value, field, errors);
-  if (byteLength(value) > MANAGED_BY_BYTES_MAX) errors.tooLong(field, MANAGED_BY_BYTES_MAX);
+  if (byteLength(value) > MAX_MANAGED_BY_BYTES) errors.tooLong(field, MAX_MANAGED_BY_BYTES);
 }
 
 function validateCompletionMode(spec: Partial<JobSpec>, field: string, errors: FieldErrors): void {
@@ -123,24 +123,24 @@ function validateCompletionMode(spec: Partial<JobSpec>, field: string, errors: F
     return;
   }
   if (completions === undefined) errors.required(`${field}.completions`, "when completion mode is Indexed");
-  if (parallelism > INDEXED_PARALLELISM_MAX) {
-    const problem = `must be less than or equal to ${INDEXED_PARALLELISM_MAX} when completion mode is Indexed`;
+  if (parallelism > MAX_INDEXED_PARALLELISM) {
+    const problem = `must be less than or equal to ${MAX_INDEXED_PARALLELISM} when completion mode is Indexed`;
     errors.invalid(`${field}.parallelism`, parallelism, problem);
   }
   if (failed !== undefined && completions !== undefined && failed > completions) {
     errors.invalid(`${field}.maxFailedIndexes`, failed, "must be less than or equal to completions");
   }
-  if (failed !== undefined && failed > FAILED_INDEXES_MAX) {
-    errors.invalid(`${field}.maxFailedIndexes`, failed, `must be less than or equal to ${FAILED_INDEXES_MAX}`);
+  if (failed !== undefined && failed > MAX_FAILED_INDEXES) {
+    errors.invalid(`${field}.maxFailedIndexes`, failed, `must be less than or equal to ${MAX_FAILED_INDEXES}`);
   }
-  if (spec.backoffLimitPerIndex === undefined || (completions ?? 0) <= COMPLETIONS_SOFT_MAX) return;
-  const above = `completions are above ${COMPLETIONS_SOFT_MAX} and used with backoff limit per index`;
+  if (spec.backoffLimitPerIndex === undefined || (completions ?? 0) <= MAX_COMPLETIONS_SOFT) return;
+  const above = `completions are above ${MAX_COMPLETIONS_SOFT} and used with backoff limit per index`;
   if (failed === undefined)
-    errors.required(`${field}.maxFailedIndexes`, `must be specified when completions is above ${COMPLETIONS_SOFT_MAX}`);
+    errors.required(`${field}.maxFailedIndexes`, `must be specified when completions is above ${MAX_COMPLETIONS_SOFT}`);
   const counts = { parallelism, maxFailedIndexes: failed ?? 0 };
   for (const [name, count] of Object.entries(counts)) {
-    if (count > PARALLELISM_ABOVE_SOFT_MAX)
-      errors.invalid(`${field}.${name}`, count, `must be less than or equal to ${PARALLELISM_ABOVE_SOFT_MAX} when ${above}`);
+    if (count > MAX_PARALLELISM_ABOVE_SOFT)
+      errors.invalid(`${field}.${name}`, count, `must be less than or equal to ${MAX_PARALLELISM_ABOVE_SOFT} when ${above}`);
   }
 }
 
@@ -212,7 +212,7 @@ const withResourcesOf = (containers: Container[], before: Container[]): Containe
 export function jobSpecWarnings(job: KubeObject, old: KubeObject | undefined, spec: JobSpec | undefined, field: string): string[] {
   if (old && old.metadata.generation === job.metadata.generation) return [];
   const warnings = workloadWarnings(job, old, spec?.template, `${field}.template`);
-  const huge = (spec?.completions ?? 0) > COMPLETIONS_SOFT_MAX && (spec?.parallelism ?? 0) > PARALLELISM_ABOVE_SOFT_MAX;
+  const huge = (spec?.completions ?? 0) > MAX_COMPLETIONS_SOFT && (spec?.parallelism ?? 0) > MAX_PARALLELISM_ABOVE_SOFT;
   if (spec?.completionMode === "Indexed" && huge) {
     const problem = "Kubernetes might not be able to track completedIndexes when a big number of indexes fail";
     warnings.unshift(

@@ -9,7 +9,7 @@ import { NONE } from "../../cells.ts";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "../types.ts";
 import { DECISIONS, validateRequest, validateSignerName, validateStatusChange } from "./validation.ts";
 
-const EXPIRATION_MIN_SECONDS = 600;
+const MIN_EXPIRATION_SECONDS = 600;
 
 export const certificateSigningRequests = defineResource(CertificateSigningRequests, {
   shortNames: ["csr"],
@@ -22,19 +22,19 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
       unowned: ["certificate"],
       strategy: {
         // This subresource changes conditions and nothing else.
-        prepareForUpdate(csr, old, { now_ms }) {
+        prepareForUpdate(csr, old, { nowMs }) {
           csr.spec = old.spec;
-          csr.status = { ...old.status, conditions: withTimestamps(csr, old, now_ms) };
+          csr.status = { ...old.status, conditions: withTimestamps(csr, old, nowMs) };
         },
         validateUpdate: (csr, old, errors) => validateStatusChange(csr, old, "approve", errors),
       },
     },
     {
       ...statusSubresource<CertificateSigningRequest>("CertificateSigningRequest", {
-        prepareForUpdate(csr, old, { now_ms }) {
+        prepareForUpdate(csr, old, { nowMs }) {
           csr.spec = old.spec;
           keepDecisions(csr, old);
-          if (csr.status?.conditions) csr.status.conditions = withTimestamps(csr, old, now_ms);
+          if (csr.status?.conditions) csr.status.conditions = withTimestamps(csr, old, nowMs);
         },
         validateUpdate: (csr, old, errors) => validateStatusChange(csr, old, "sign", errors),
       }),
@@ -70,11 +70,11 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
       validateRequest(spec?.request, errors);
       validateUsages(spec?.usages ?? [], errors);
       validateSignerName(spec?.signerName, errors);
-      if (spec?.expirationSeconds !== undefined && spec.expirationSeconds < EXPIRATION_MIN_SECONDS) {
+      if (spec?.expirationSeconds !== undefined && spec.expirationSeconds < MIN_EXPIRATION_SECONDS) {
         errors.invalid(
           "spec.expirationSeconds",
           spec.expirationSeconds,
-          `may not specify a duration less than ${EXPIRATION_MIN_SECONDS} seconds (10 minutes)`,
+          `may not specify a duration less than ${MIN_EXPIRATION_SECONDS} seconds (10 minutes)`,
         );
       }
     },
@@ -109,10 +109,10 @@ function condition(csr: CertificateSigningRequest): string {
 }
 
 /** Fills in missing condition timestamps. A condition whose status is unchanged keeps its transition time. */
-function withTimestamps(csr: CertificateSigningRequest, old: CertificateSigningRequest, now_ms: number) {
+function withTimestamps(csr: CertificateSigningRequest, old: CertificateSigningRequest, nowMs: number) {
   const keyOf = ({ type, status }: { type: string; status: string }) => JSON.stringify([type, status]);
   const before = new Map((old.status?.conditions ?? []).toReversed().map((each) => [keyOf(each), each]));
-  const now = rfc3339(now_ms);
+  const now = rfc3339(nowMs);
   return (csr.status?.conditions ?? []).map((each) => {
     const same = before.get(keyOf(each));
     return {

@@ -3,10 +3,10 @@ import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../..
 import { pemBlocksOf } from "../../../validation/pem.ts";
 import type { CertificateSigningRequest } from "../types.ts";
 
-const LABEL_BYTES_MAX = 63;
-const SUBDOMAIN_BYTES_MAX = 253;
+const MAX_LABEL_BYTES = 63;
+const MAX_SUBDOMAIN_BYTES = 253;
 /** The longest name of a signer has the form "<fqdn>/<namespace>.<name>". */
-const SIGNER_BYTES_MAX = SUBDOMAIN_BYTES_MAX + 1 + LABEL_BYTES_MAX + 1 + SUBDOMAIN_BYTES_MAX;
+const MAX_SIGNER_BYTES = MAX_SUBDOMAIN_BYTES + 1 + MAX_LABEL_BYTES + 1 + MAX_SUBDOMAIN_BYTES;
 /** Conditions that only approvers may add or change. */
 export const DECISIONS = ["Approved", "Denied"];
 const ALWAYS_TRUE = [...DECISIONS, "Failed"];
@@ -40,11 +40,11 @@ export function validateSignerName(name: string | undefined, errors: FieldErrors
     return errors.invalid(at, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'");
   }
   if (name === "kubernetes.io/legacy-unknown") errors.invalid(at, name, "the legacy signerName is not allowed via this API version");
-  if (byteLength(domain) > SUBDOMAIN_BYTES_MAX) errors.tooLong(at, SUBDOMAIN_BYTES_MAX);
+  if (byteLength(domain) > MAX_SUBDOMAIN_BYTES) errors.tooLong(at, MAX_SUBDOMAIN_BYTES);
   validateLabels(at, domain, dns1123LabelErrors, errors);
   if (!domain.includes(".")) errors.invalid(at, domain, "should be a domain with at least two segments separated by dots");
   validateLabels(at, path, dns1123SubdomainErrors, errors);
-  if (byteLength(name) > SIGNER_BYTES_MAX) errors.tooLong(at, SIGNER_BYTES_MAX);
+  if (byteLength(name) > MAX_SIGNER_BYTES) errors.tooLong(at, MAX_SIGNER_BYTES);
 }
 
 /** Reports only the first invalid label of a segment, because the next ones would repeat the same message. */

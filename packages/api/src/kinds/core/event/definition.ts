@@ -13,7 +13,7 @@ export const events = defineResource(Events, {
     wideColumn("Subobject", (event) => event.involvedObject?.fieldPath ?? ""),
     wideColumn("Source", source),
     column("Message", (event) => (event.message ?? "").trim()),
-    wideColumn("First Seen", (event, now_ms) => ageOf(firstSeen(event), now_ms)),
+    wideColumn("First Seen", (event, nowMs) => ageOf(firstSeen(event), nowMs)),
     wideColumn("Count", (event) => (event.series ? (event.series.count ?? 0) : event.count || 1)),
     { ...nameColumn<Event>(), priority: 1 },
   ],
@@ -46,8 +46,8 @@ export const events = defineResource(Events, {
 /** When the event was first seen, or undefined if neither timestamp is set. */
 const firstSeen = (event: Event): string | undefined => event.firstTimestamp ?? event.eventTime;
 
-function lastSeen(event: Event, now_ms: number): string {
-  return ageOf(event.series ? event.series.lastObservedTime : (event.lastTimestamp ?? firstSeen(event)), now_ms);
+function lastSeen(event: Event, nowMs: number): string {
+  return ageOf(event.series ? event.series.lastObservedTime : (event.lastTimestamp ?? firstSeen(event)), nowMs);
 }
 
 function target({ involvedObject: { kind = "", name = "" } = {} }: Event): string {

@@ -5,10 +5,10 @@ import { byteLength, qualifiedNameErrors } from "../../../names.ts";
 import { immutable, immutableStruct } from "../../../validation/common.ts";
 import type { Event } from "../types.ts";
 
-const INSTANCE_MAX = 128;
-const ACTION_MAX = 128;
-const REASON_MAX = 128;
-const NOTE_MAX = 1024;
+const MAX_INSTANCE = 128;
+const MAX_ACTION = 128;
+const MAX_REASON = 128;
+const MAX_NOTE = 1024;
 const OTHER_NAMESPACE = "does not match event.namespace";
 const UNSET = "needs to be unset";
 
@@ -27,10 +27,10 @@ export function validateEvent(event: Event, errors: FieldErrors, controllerField
   const { reportingComponent: controller = "", reportingInstance: instance = "", action = "", reason = "", message = "" } = event;
   if (controller === "") errors.required(controllerField);
   errors.invalidEach(controllerField, controller, qualifiedNameErrors(controller));
-  requireUpTo("reportingInstance", instance, INSTANCE_MAX, errors);
-  requireUpTo("action", action, ACTION_MAX, errors);
-  requireUpTo("reason", reason, REASON_MAX, errors);
-  if (byteLength(message) > NOTE_MAX) errors.invalid("message", "", `can have at most ${NOTE_MAX} characters`);
+  requireUpTo("reportingInstance", instance, MAX_INSTANCE, errors);
+  requireUpTo("action", action, MAX_ACTION, errors);
+  requireUpTo("reason", reason, MAX_REASON, errors);
+  if (byteLength(message) > MAX_NOTE) errors.invalid("message", "", `can have at most ${MAX_NOTE} characters`);
 }
 
 function requireUpTo(field: string, text: string, max: number, errors: FieldErrors): void {

@@ -20,7 +20,7 @@ const TAINTS = "scheduler.alpha.kubernetes.io/taints";
 const AVOID_PODS = "scheduler.alpha.kubernetes.io/preferAvoidPods";
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 const FEATURE = /^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/;
-const FEATURE_BYTES_MAX = 253;
+const MAX_FEATURE_BYTES = 253;
 const FEATURE_FORM =
   "must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes";
 
@@ -116,7 +116,7 @@ function validateResources({ capacity = {}, allocatable = {}, declaredFeatures =
     if (before === name) errors.duplicate(at, name);
     else if (before !== undefined && before > name) errors.invalid(at, name, "list must be sorted alphabetically");
     const reject = (why: string) => errors.invalid(at, name, `invalid feature name ${JSON.stringify(name)}: ${why}`);
-    if (byteLength(name) > FEATURE_BYTES_MAX) reject(`must be no more than ${FEATURE_BYTES_MAX} characters`);
+    if (byteLength(name) > MAX_FEATURE_BYTES) reject(`must be no more than ${MAX_FEATURE_BYTES} characters`);
     else if (!FEATURE.test(name)) reject(FEATURE_FORM);
   }
 }

@@ -12,12 +12,12 @@ export const persistentVolumes = defineResource(PersistentVolumes, {
   shortNames: ["pv"],
   subresources: [
     statusSubresource<PersistentVolume>("PersistentVolume", {
-      prepareForUpdate(volume, old, { now_ms }) {
+      prepareForUpdate(volume, old, { nowMs }) {
         const { status } = volume;
         const before = old.status?.lastPhaseTransitionTime;
         // A client may set the time itself.
         if (!status || (status.lastPhaseTransitionTime ?? before) !== before) return;
-        const time = status.phase === old.status?.phase ? before : rfc3339(now_ms);
+        const time = status.phase === old.status?.phase ? before : rfc3339(nowMs);
         if (time !== undefined) status.lastPhaseTransitionTime = time;
       },
     }),
@@ -44,8 +44,8 @@ export const persistentVolumes = defineResource(PersistentVolumes, {
     defaultVolumeSources(spec);
   },
   strategy: {
-    prepareForCreate(volume, { now_ms }) {
-      volume.status = { phase: "Pending", lastPhaseTransitionTime: rfc3339(now_ms) };
+    prepareForCreate(volume, { nowMs }) {
+      volume.status = { phase: "Pending", lastPhaseTransitionTime: rfc3339(nowMs) };
     },
     validate: validatePersistentVolume,
     validateUpdate: validatePersistentVolumeUpdate,

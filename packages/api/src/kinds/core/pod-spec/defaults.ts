@@ -63,14 +63,14 @@ const IMAGE = new RegExp(
   `^(?:(?:${HOST}(?:\\.${HOST})*|\\[[a-fA-F0-9:]+\\])(?::\\d+)?/)?${COMPONENT}(?:/${COMPONENT})*(?::\\w[\\w.-]{0,127})?(?:@(?:${DIGEST}))?$`,
 );
 
-const NAME_MAX = 255;
+const MAX_NAME = 255;
 
 /**
  * Returns the default pull policy. An image with the tag "latest", or with no tag, is always pulled, because that tag moves. A digest
  * without a tag is immutable.
  */
 function pullPolicyOf(image = ""): "Always" | "IfNotPresent" {
-  if (image.length > NAME_MAX || !IMAGE.test(image)) return "IfNotPresent";
+  if (image.length > MAX_NAME || !IMAGE.test(image)) return "IfNotPresent";
   const [name = "", digest] = image.split("@");
   const [, tag] = name.slice(name.lastIndexOf("/") + 1).split(":");
   return tag === "latest" || (tag === undefined && digest === undefined) ? "Always" : "IfNotPresent";

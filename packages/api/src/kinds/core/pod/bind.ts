@@ -12,14 +12,14 @@ export function bindingProblem({ metadata: { name, deletionTimestamp }, spec }: 
 }
 
 /** Returns the pod with its node set, and with the annotations and labels of the binding. */
-export function boundPod(current: Pod, binding: Pick<KubeObject, "metadata">, node: string, now_ms: number): Pod {
+export function boundPod(current: Pod, binding: Pick<KubeObject, "metadata">, node: string, nowMs: number): Pod {
   const pod = cloneJson(current);
   pod.spec.nodeName = node;
   const { annotations, labels } = binding.metadata ?? {};
   if (annotations) pod.metadata.annotations = { ...pod.metadata.annotations, ...annotations };
   if (labels) pod.metadata.labels = { ...pod.metadata.labels, ...labels };
   // Upstream writes null for a time that was never set, but the type allows only strings.
-  const times = { lastProbeTime: null as unknown as string, lastTransitionTime: rfc3339(now_ms) };
+  const times = { lastProbeTime: null as unknown as string, lastTransitionTime: rfc3339(nowMs) };
   const condition = { type: "PodScheduled", status: "True", ...times };
   const { nominatedNodeName: _, ...status } = pod.status ?? {};
   const { conditions = [] } = status;

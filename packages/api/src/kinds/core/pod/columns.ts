@@ -13,7 +13,7 @@ export interface PodSummary {
   restarts: string;
 }
 
-export function summarizePod(pod: Pod, now_ms: number): PodSummary {
+export function summarizePod(pod: Pod, nowMs: number): PodSummary {
   const { spec, status } = pod;
   const sidecars = new Set((spec?.initContainers ?? []).filter(isSidecar).map((container) => container.name));
   let reason = status?.reason || status?.phase || "";
@@ -33,7 +33,7 @@ export function summarizePod(pod: Pod, now_ms: number): PodSummary {
     else if (status?.phase !== "Succeeded" && status?.phase !== "Failed") reason = "Terminating";
   }
   const total = (spec?.containers?.length ?? 0) + sidecars.size;
-  return { ready: `${ready}/${total}`, status: reason, restarts: restartsText(restarts, now_ms) };
+  return { ready: `${ready}/${total}`, status: reason, restarts: restartsText(restarts, nowMs) };
 }
 
 interface Restarts {
@@ -53,8 +53,8 @@ function mergeRestarts(a: Restarts, b: Restarts): Restarts {
   return { count: a.count + b.count, last };
 }
 
-function restartsText({ count, last }: Restarts, now_ms: number): string {
-  return count !== 0 && last !== undefined ? `${count} (${ageOf(last, now_ms)} ago)` : String(count);
+function restartsText({ count, last }: Restarts, nowMs: number): string {
+  return count !== 0 && last !== undefined ? `${count} (${ageOf(last, nowMs)} ago)` : String(count);
 }
 
 interface InitProgress {

@@ -78,9 +78,9 @@ export const pods = defineResource(Pods, {
   ],
   table: [
     nameColumn(),
-    column("Ready", (pod, now_ms) => summarizePod(pod, now_ms).ready),
-    column("Status", (pod, now_ms) => summarizePod(pod, now_ms).status),
-    column("Restarts", (pod, now_ms) => summarizePod(pod, now_ms).restarts),
+    column("Ready", (pod, nowMs) => summarizePod(pod, nowMs).ready),
+    column("Status", (pod, nowMs) => summarizePod(pod, nowMs).status),
+    column("Restarts", (pod, nowMs) => summarizePod(pod, nowMs).restarts),
     ageColumn(),
     wideColumn("IP", (pod) => pod.status?.podIPs?.[0]?.ip || pod.status?.podIP || NONE),
     wideColumn("Node", (pod) => pod.spec?.nodeName || NONE),
@@ -97,7 +97,7 @@ export const pods = defineResource(Pods, {
   rowConditions: ({ status }) => (status?.phase ? TERMINAL_CONDITIONS[status.phase] : undefined),
   strategy: {
     tracksGeneration: true,
-    prepareForCreate(pod, { now_ms }, warn) {
+    prepareForCreate(pod, { nowMs }, warn) {
       mergeLabelKeys(pod);
       const { annotations = {} } = pod.metadata;
       for (const text of containersOf(pod.spec).flatMap((each) => appArmorWarnings(each, pod.spec, annotations, ""))) warn(text);
@@ -106,7 +106,7 @@ export const pods = defineResource(Pods, {
       const gated = (pod.spec?.schedulingGates?.length ?? 0) > 0;
       if (gated) {
         const message = "Scheduling is blocked due to non-empty scheduling gates";
-        const lastTransitionTime = rfc3339(now_ms);
+        const lastTransitionTime = rfc3339(nowMs);
         pod.status.conditions = [{ type: "PodScheduled", status: "False", reason: "SchedulingGated", message, lastTransitionTime }];
       }
     },
@@ -116,8 +116,8 @@ export const pods = defineResource(Pods, {
     warnings: podWarnings,
     gracePeriodSeconds(pod, requested) {
       if (!pod.spec?.nodeName || isPodTerminal(pod)) return 0;
-      const grace_seconds = requested ?? pod.spec.terminationGracePeriodSeconds ?? 30;
-      return grace_seconds < 0 ? 1 : grace_seconds;
+      const graceSeconds = requested ?? pod.spec.terminationGracePeriodSeconds ?? 30;
+      return graceSeconds < 0 ? 1 : graceSeconds;
     },
   },
   selectableFields: {

@@ -5,11 +5,11 @@ import type { Pod } from "../types.ts";
 export const isPodReady = (pod: Pod): boolean => isConditionTrue(pod.status?.conditions, "Ready");
 
 /** Returns whether the pod has been ready for at least `minReadySeconds`. */
-export function isPodAvailable(pod: Pod, minReadySeconds: number, now_ms: number): boolean {
+export function isPodAvailable(pod: Pod, minReadySeconds: number, nowMs: number): boolean {
   const ready = findCondition(pod.status?.conditions, "Ready");
   if (ready?.status !== "True") return false;
   if (minReadySeconds === 0) return true;
-  return ready.lastTransitionTime !== undefined && Date.parse(ready.lastTransitionTime) + minReadySeconds * 1000 <= now_ms;
+  return ready.lastTransitionTime !== undefined && Date.parse(ready.lastTransitionTime) + minReadySeconds * 1000 <= nowMs;
 }
 
 export const isPodTerminal = (pod: Pod): boolean => pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";

@@ -123,7 +123,7 @@ function validateContainerStatuses({ spec, status }: Pod, errors: FieldErrors): 
 }
 
 const HEALTH = ["Healthy", "Unhealthy", "Unknown"];
-const HEALTH_MESSAGE_MAX = 1024;
+const MAX_HEALTH_MESSAGE = 1024;
 const NO_CLAIM =
   "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
 
@@ -139,7 +139,7 @@ function validateResourceStatuses(field: string, status: ContainerStatus, contai
       const one = `${at}.resources[${i}]`;
       if (!HEALTH.includes(health)) errors.notSupported(`${one}.health`, health, HEALTH);
       if (message === "") errors.required(`${one}.message`, "must be non-empty if specified");
-      else if (message !== undefined && message.length > HEALTH_MESSAGE_MAX) errors.tooLong(`${one}.message`, HEALTH_MESSAGE_MAX);
+      else if (message !== undefined && message.length > MAX_HEALTH_MESSAGE) errors.tooLong(`${one}.message`, MAX_HEALTH_MESSAGE);
       if (seen.has(resourceID)) errors.duplicate(`${one}.resourceID`, resourceID);
       seen.add(resourceID);
     }

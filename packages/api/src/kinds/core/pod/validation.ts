@@ -19,7 +19,7 @@ import { nameWarnings } from "../workload/name-warnings.ts";
 import { maskGated, validateGatesUpdate } from "./gated-update.ts";
 import { isMirrorPod } from "./state.ts";
 
-const INT32_MAX = 2_147_483_647;
+const MAX_INT32 = 2_147_483_647;
 const MUTABLE_TEXT =
   "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
 
@@ -102,7 +102,7 @@ function validateDeadline(deadline: Int64 | undefined, before: Int64 | undefined
     if (before !== undefined) errors.invalid(field, undefined, "must not update from a positive integer to nil value");
     return true;
   }
-  if (deadline < 0 || deadline > INT32_MAX) errors.invalid(field, deadline, `must be between 0 and ${INT32_MAX}, inclusive`);
+  if (deadline < 0 || deadline > MAX_INT32) errors.invalid(field, deadline, `must be between 0 and ${MAX_INT32}, inclusive`);
   else if (before !== undefined && before < deadline) errors.invalid(field, deadline, "must be less than or equal to previous value");
   else return true;
   return false;

@@ -10,7 +10,7 @@ import type { ServiceSpec } from "./validation.ts";
 
 const FAMILIES = ["IPv4", "IPv6"];
 const POLICIES = ["PreferDualStack", "RequireDualStack", "SingleStack"];
-const ADDRESSES_MAX = 2;
+const MAX_ADDRESSES = 2;
 
 /**
  * Upstream allocates cluster IPs before it validates the rest of the Service, so these errors are reported on their own.
@@ -51,7 +51,7 @@ function validateEach(ips: readonly string[], errors: FieldErrors): boolean {
       valid &&= parseIp(ip) !== undefined;
     }
   });
-  if (ips.length > ADDRESSES_MAX) errors.invalid("spec.clusterIPs", ips, "may only hold up to 2 values");
+  if (ips.length > MAX_ADDRESSES) errors.invalid("spec.clusterIPs", ips, "may only hold up to 2 values");
   return valid;
 }
 

@@ -21,7 +21,7 @@ const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 const PROTOCOLS = ["SCTP", "TCP", "UDP"];
 const TRAFFIC_POLICIES = ["Cluster", "Local"];
 const DISTRIBUTIONS = ["PreferClose", "PreferSameZone", "PreferSameNode"];
-const AFFINITY_SECONDS_MAX = 86_400;
+const MAX_AFFINITY_SECONDS = 86_400;
 
 export function validateService(service: Service, errors: FieldErrors): void {
   const spec = service.spec ?? {};
@@ -88,8 +88,8 @@ function validateAffinity({ sessionAffinity, sessionAffinityConfig: config }: Se
   if (sessionAffinity === "None" && config) errors.forbidden(at, "must not be set when session affinity is None");
   if (sessionAffinity !== "ClientIP") return;
   if (seconds === undefined) return errors.required(`${at}.clientIP.timeoutSeconds`, "when session affinity type is ClientIP");
-  if (seconds > 0 && seconds <= AFFINITY_SECONDS_MAX) return;
-  errors.invalid(`${at}.clientIP.timeoutSeconds`, seconds, `must be greater than 0 and less than ${AFFINITY_SECONDS_MAX}`);
+  if (seconds > 0 && seconds <= MAX_AFFINITY_SECONDS) return;
+  errors.invalid(`${at}.clientIP.timeoutSeconds`, seconds, `must be greater than 0 and less than ${MAX_AFFINITY_SECONDS}`);
 }
 
 /** A port number and a node port may each occur only once per protocol. */

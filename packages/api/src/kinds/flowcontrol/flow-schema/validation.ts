@@ -8,7 +8,7 @@ import type { FlowSchema } from "../types.ts";
 
 type Rule = NonNullable<NonNullable<FlowSchema["spec"]>["rules"]>[number];
 
-const PRECEDENCE_MAX = 10_000;
+const MAX_PRECEDENCE = 10_000;
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 const KINDS = { Group: "group", ServiceAccount: "serviceAccount", User: "user" } as const;
 const MEMBERS = ["serviceAccount", "user", "group"] as const;
@@ -16,7 +16,7 @@ const MEMBERS = ["serviceAccount", "user", "group"] as const;
 export function validateFlowSchema({ metadata, spec, status }: FlowSchema, errors: FieldErrors): void {
   const precedence = spec?.matchingPrecedence ?? 0;
   if (precedence <= 0) errors.invalid("spec.matchingPrecedence", precedence, "must be a positive value");
-  if (precedence > PRECEDENCE_MAX) errors.invalid("spec.matchingPrecedence", precedence, `must not be greater than ${PRECEDENCE_MAX}`);
+  if (precedence > MAX_PRECEDENCE) errors.invalid("spec.matchingPrecedence", precedence, `must not be greater than ${MAX_PRECEDENCE}`);
   if (precedence === 1 && metadata.name !== "exempt") {
     errors.invalid("spec.matchingPrecedence", precedence, "only the schema named 'exempt' may have matchingPrecedence 1");
   }

@@ -7,8 +7,8 @@ import type { PriorityLevelConfiguration } from "../types.ts";
 
 type Limited = NonNullable<NonNullable<PriorityLevelConfiguration["spec"]>["limited"]>;
 
-const QUEUES_MAX = 10_000_000;
-const ENTROPY_BITS_MAX = 60;
+const MAX_QUEUES = 10_000_000;
+const MAX_ENTROPY_BITS = 60;
 /** Only version v1beta3 had a use for this annotation. */
 const PRESERVE_ZERO = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
 
@@ -78,13 +78,13 @@ type Queuing = NonNullable<NonNullable<Limited["limitResponse"]>["queuing"]>;
 function validateQueuing({ queues = 0, handSize = 0, queueLengthLimit = 0 }: Queuing, field: string, errors: FieldErrors): void {
   if (queueLengthLimit <= 0) errors.invalid(`${field}.queueLengthLimit`, queueLengthLimit, "must be positive");
   if (queues <= 0) errors.invalid(`${field}.queues`, queues, "must be positive");
-  else if (queues > QUEUES_MAX) errors.invalid(`${field}.queues`, queues, `must not be greater than ${QUEUES_MAX}`);
+  else if (queues > MAX_QUEUES) errors.invalid(`${field}.queues`, queues, `must not be greater than ${MAX_QUEUES}`);
   if (handSize <= 0) errors.invalid(`${field}.handSize`, handSize, "must be positive");
   else if (handSize > queues) errors.invalid(`${field}.handSize`, handSize, `should not be greater than queues (${queues})`);
   else {
     const bits = entropyBits(queues, handSize);
-    if (bits > ENTROPY_BITS_MAX) {
-      const problem = `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${ENTROPY_BITS_MAX}`;
+    if (bits > MAX_ENTROPY_BITS) {
+      const problem = `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`;
       errors.invalid(`${field}.handSize`, handSize, problem);
     }
   }

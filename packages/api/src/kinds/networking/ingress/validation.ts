@@ -23,8 +23,8 @@ export const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const BAD_SEQUENCES = ["//", "/./", "/../", "%2f", "%2F"];
 const INVALID_SUFFIXES = ["/..", "/."];
-const CONTROLLER_BYTES_MAX = 250;
-const HOST_BYTES_MAX = 253;
+const MAX_CONTROLLER_BYTES = 250;
+const MAX_HOST_BYTES = 253;
 const WILDCARD = /^\*\.[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
 export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
@@ -75,7 +75,7 @@ function validateHost(host: string, field: string, errors: FieldErrors): void {
 
 function validateDnsHost(host: string, field: string, errors: FieldErrors): void {
   if (!host.includes("*")) return errors.invalidEach(field, host, dns1123SubdomainErrors(host));
-  if (byteLength(host) > HOST_BYTES_MAX) errors.invalid(field, host, `must be no more than ${HOST_BYTES_MAX} characters`);
+  if (byteLength(host) > MAX_HOST_BYTES) errors.invalid(field, host, `must be no more than ${MAX_HOST_BYTES} characters`);
   if (WILDCARD.test(host)) return;
   const text =
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";
@@ -120,7 +120,7 @@ function validateService({ name, port }: NonNullable<Backend["service"]>, field:
 
 export function validateIngressClass({ spec }: IngressClass, errors: FieldErrors): void {
   const controller = spec?.controller ?? "";
-  if (controller.length > CONTROLLER_BYTES_MAX) errors.tooLong("spec.controller", CONTROLLER_BYTES_MAX);
+  if (controller.length > MAX_CONTROLLER_BYTES) errors.tooLong("spec.controller", MAX_CONTROLLER_BYTES);
   validateDomainPath(controller, "spec.controller", errors);
   const { parameters } = spec ?? {};
   if (!parameters) return;

@@ -7,7 +7,7 @@ type BudgetStatus = NonNullable<PodDisruptionBudget["status"]>;
 type Reason = { reason: "SufficientPods" | "InsufficientPods" | "SyncFailed"; message: string };
 
 /** The status with its condition DisruptionAllowed set to match status.disruptionsAllowed. Evictions and the controller both call it. */
-export function withDisruptionAllowed(status: BudgetStatus, now_ms: number, failure?: string): BudgetStatus {
+export function withDisruptionAllowed(status: BudgetStatus, nowMs: number, failure?: string): BudgetStatus {
   const allowed = (status.disruptionsAllowed ?? 0) > 0 && failure === undefined;
   const verdict: Reason =
     failure === undefined
@@ -19,5 +19,5 @@ export function withDisruptionAllowed(status: BudgetStatus, now_ms: number, fail
     ...(status.observedGeneration === undefined ? {} : { observedGeneration: status.observedGeneration }),
     ...verdict,
   };
-  return { ...status, conditions: replaceCondition(status.conditions, next, now_ms) };
+  return { ...status, conditions: replaceCondition(status.conditions, next, nowMs) };
 }

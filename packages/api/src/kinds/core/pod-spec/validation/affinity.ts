@@ -16,7 +16,7 @@ type Spread = NonNullable<PodSpec["topologySpreadConstraints"]>[number];
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 const NOT_AN_OPERATOR = "not a valid selector operator";
-const WEIGHT_MAX = 100;
+const MAX_WEIGHT = 100;
 
 export function validateAffinity(affinity: PodSpec["affinity"], field: string, errors: FieldErrors): void {
   if (affinity?.nodeAffinity) validateNodeAffinity(affinity.nodeAffinity, `${field}.nodeAffinity`, errors);
@@ -26,7 +26,7 @@ export function validateAffinity(affinity: PodSpec["affinity"], field: string, e
 
 function validateWeight(weight: number | undefined, field: string, errors: FieldErrors): void {
   const value = weight ?? 0;
-  if (value <= 0 || value > WEIGHT_MAX) errors.invalid(`${field}.weight`, value, "must be in the range 1-100");
+  if (value <= 0 || value > MAX_WEIGHT) errors.invalid(`${field}.weight`, value, "must be in the range 1-100");
 }
 
 function validateNodeAffinity(affinity: NodeAffinity, field: string, errors: FieldErrors): void {

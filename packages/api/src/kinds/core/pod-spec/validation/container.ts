@@ -29,7 +29,7 @@ export interface ContainerScope {
   /** The restart policy of the pod. */
   restartPolicy: string | undefined;
   /** The terminationGracePeriodSeconds of the pod. */
-  grace_seconds: Int64 | undefined;
+  graceSeconds: Int64 | undefined;
 }
 
 export function validateContainer(container: Container, field: string, scope: ContainerScope, errors: FieldErrors): void {
@@ -40,7 +40,7 @@ export function validateContainer(container: Container, field: string, scope: Co
   // Init containers run one after another, so two of them may use the same host port. Upstream's message always has the index 0.
   if (scope.kind === "init") uniqueHostPorts([container], field.slice(0, field.lastIndexOf("[")), errors);
   if (scope.kind === "main" || (scope.kind === "init" && isSidecar(container))) {
-    validateHandlers(container, scope.grace_seconds, field, errors);
+    validateHandlers(container, scope.graceSeconds, field, errors);
   } else if (scope.kind === "init") validateInit(container, field, errors);
   if (scope.kind === "main") validateRestartPolicy(container, field, errors);
 }

@@ -4,9 +4,9 @@ import { dns1123SubdomainErrors, searchDomainErrors } from "../../../../names.ts
 import { ipErrors } from "../../../../validation/ip.ts";
 import type { PodSpec } from "../../types.ts";
 
-const NAMESERVERS_MAX = 3;
-const SEARCHES_MAX = 32;
-const SEARCHES_LENGTH_MAX = 2048;
+const MAX_NAMESERVERS = 3;
+const MAX_SEARCHES = 32;
+const MAX_SEARCHES_LENGTH = 2048;
 
 export function validateDns({ dnsPolicy, dnsConfig }: PodSpec, field: string, errors: FieldErrors): void {
   const { nameservers = [], searches = [], options = [] } = dnsConfig ?? {};
@@ -15,14 +15,14 @@ export function validateDns({ dnsPolicy, dnsConfig }: PodSpec, field: string, er
     if (nameservers.length === 0)
       return errors.required(`${field}.nameservers`, "must provide at least one DNS nameserver when `dnsPolicy` is None");
   }
-  if (nameservers.length > NAMESERVERS_MAX)
-    errors.invalid(`${field}.nameservers`, nameservers, `must not have more than ${NAMESERVERS_MAX} nameservers`);
+  if (nameservers.length > MAX_NAMESERVERS)
+    errors.invalid(`${field}.nameservers`, nameservers, `must not have more than ${MAX_NAMESERVERS} nameservers`);
   nameservers.forEach((server, index) => {
     errors.invalidIfNew(`${field}.nameservers[${index}]`, server, ipErrors(server));
   });
-  if (searches.length > SEARCHES_MAX) errors.invalid(`${field}.searches`, searches, `must not have more than ${SEARCHES_MAX} search paths`);
-  if (searches.join(" ").length > SEARCHES_LENGTH_MAX) {
-    const problem = `must not have more than ${SEARCHES_LENGTH_MAX} characters (including spaces) in the search list`;
+  if (searches.length > MAX_SEARCHES) errors.invalid(`${field}.searches`, searches, `must not have more than ${MAX_SEARCHES} search paths`);
+  if (searches.join(" ").length > MAX_SEARCHES_LENGTH) {
+    const problem = `must not have more than ${MAX_SEARCHES_LENGTH} characters (including spaces) in the search list`;
     errors.invalid(`${field}.searches`, searches, problem);
   }
   searches.forEach((search, index) => {
@@ -34,14 +34,14 @@ export function validateDns({ dnsPolicy, dnsConfig }: PodSpec, field: string, er
   });
 }
 
-const HOSTNAME_BYTES_MAX = 64;
+const MAX_HOSTNAME_BYTES = 64;
 
 /** Validates hostnameOverride, which sets the hostname seen inside the pod. It gets no DNS record (KEP-4762). */
 export function validateHostnameOverride(spec: PodSpec, field: string, errors: FieldErrors): void {
   const { hostnameOverride: name = "", setHostnameAsFQDN, hostNetwork } = spec;
   if (setHostnameAsFQDN) errors.forbidden(field, "may not be specified when setHostnameAsFQDN is true");
   if (hostNetwork) errors.forbidden(field, "may not be specified when hostNetwork is true");
-  if (name.length > HOSTNAME_BYTES_MAX) errors.tooLong(field, HOSTNAME_BYTES_MAX);
+  if (name.length > MAX_HOSTNAME_BYTES) errors.tooLong(field, MAX_HOSTNAME_BYTES);
   errors.invalidEach(field, name, dns1123SubdomainErrors(name));
 }
 

@@ -22,7 +22,7 @@ import { validateHostProcesses } from "./windows-options.ts";
 const RESTART_POLICIES = ["Always", "OnFailure", "Never"];
 const DNS_POLICIES = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"];
 const PREEMPTION_POLICIES = ["PreemptLowerPriority", "Never"];
-const INT32_MAX = 2147483647;
+const MAX_INT32 = 2147483647;
 
 export function validatePodTemplate(template: PodTemplateSpec | undefined, field: string, errors: FieldErrors): void {
   validateLabels(template?.metadata?.labels, `${field}.labels`, errors);
@@ -77,8 +77,8 @@ function validateContainers(spec: PodSpec, pod: Pod["metadata"] | undefined, fie
   const volumes = validateVolumes(spec.volumes ?? [], pod, `${field}.volumes`, errors);
   const isMirror = pod?.annotations?.[MIRROR_ANNOTATION] !== undefined;
   const claims = validateResourceClaims(spec.resourceClaims ?? [], isMirror, `${field}.resourceClaims`, errors);
-  const { hostUsers, restartPolicy, terminationGracePeriodSeconds: grace_seconds } = spec;
-  const scope = { volumes, claims, names: new Set<string>(), hostUsers, restartPolicy, grace_seconds };
+  const { hostUsers, restartPolicy, terminationGracePeriodSeconds: graceSeconds } = spec;
+  const scope = { volumes, claims, names: new Set<string>(), hostUsers, restartPolicy, graceSeconds };
   if ((spec.containers ?? []).length === 0) errors.required(`${field}.containers`);
   validateList(spec.containers ?? [], `${field}.containers`, { ...scope, kind: "main" }, errors);
   uniqueHostPorts(spec.containers ?? [], `${field}.containers`, errors);
@@ -107,8 +107,8 @@ function validateSettings(spec: PodSpec, field: string, errors: FieldErrors): vo
   named("serviceAccountName");
   named("nodeName");
   const deadline = spec.activeDeadlineSeconds;
-  if (deadline !== undefined && (deadline < 1 || deadline > INT32_MAX)) {
-    errors.invalid(`${field}.activeDeadlineSeconds`, deadline, `must be between 1 and ${INT32_MAX}, inclusive`);
+  if (deadline !== undefined && (deadline < 1 || deadline > MAX_INT32)) {
+    errors.invalid(`${field}.activeDeadlineSeconds`, deadline, `must be between 1 and ${MAX_INT32}, inclusive`);
   }
   named("hostname");
   named("subdomain");

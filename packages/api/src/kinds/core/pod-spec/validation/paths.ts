@@ -1,7 +1,7 @@
 /** Validates paths in volumes, mounts and profiles. */
 import type { FieldErrors } from "../../../../field-error.ts";
 
-const MODE_MAX = 0o777;
+const MAX_MODE = 0o777;
 export const ABSOLUTE = "must be an absolute path";
 
 export function noBacksteps(path: string, field: string, errors: FieldErrors): void {
@@ -21,7 +21,7 @@ export function nonReservedPath(path: string, field: string, errors: FieldErrors
 }
 
 export function validateMode(mode: number | undefined, field: string, errors: FieldErrors): void {
-  if (mode === undefined || (mode >= 0 && mode <= MODE_MAX)) return;
+  if (mode === undefined || (mode >= 0 && mode <= MAX_MODE)) return;
   errors.invalid(field, mode, "must be a number between 0 and 0777 (octal), both inclusive");
 }
 

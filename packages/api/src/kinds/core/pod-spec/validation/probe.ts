@@ -13,14 +13,14 @@ interface Handler {
   sleep?: { seconds: number };
 }
 
-export function validateHandlers(container: Container, grace_seconds: Int64 | undefined, field: string, errors: FieldErrors): void {
+export function validateHandlers(container: Container, graceSeconds: Int64 | undefined, field: string, errors: FieldErrors): void {
   for (const name of ["postStart", "preStop"] as const) {
     const hook = container.lifecycle?.[name] as Handler | undefined;
     if (!hook) continue;
     validateHandler(hook, `${field}.lifecycle.${name}`, errors);
     // Only a hook's first action is validated; the others are rejected.
     if (hook.sleep && Object.keys(hook).length === 1)
-      validateSleep(hook.sleep.seconds, grace_seconds, `${field}.lifecycle.${name}.sleep`, errors);
+      validateSleep(hook.sleep.seconds, graceSeconds, `${field}.lifecycle.${name}.sleep`, errors);
   }
   for (const name of ["livenessProbe", "readinessProbe", "startupProbe"] as const) {
     const probe = container[name];
@@ -35,9 +35,9 @@ export function validateHandlers(container: Container, grace_seconds: Int64 | un
 }
 
 /** A hook that sleeps longer than the pod's grace period would be killed before it finishes. */
-function validateSleep(seconds: number, grace_seconds: Int64 | undefined, field: string, errors: FieldErrors): void {
-  if (grace_seconds === undefined || (seconds >= 0 && seconds <= grace_seconds)) return;
-  errors.invalid(field, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${grace_seconds})`);
+function validateSleep(seconds: number, graceSeconds: Int64 | undefined, field: string, errors: FieldErrors): void {
+  if (graceSeconds === undefined || (seconds >= 0 && seconds <= graceSeconds)) return;
+  errors.invalid(field, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`);
 }
 
 const NUMBERS = ["initialDelaySeconds", "timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold"] as const;

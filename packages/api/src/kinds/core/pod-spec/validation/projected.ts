@@ -8,8 +8,8 @@ type Projected = NonNullable<Volume["projected"]>;
 type Source = NonNullable<Projected["sources"]>[number];
 type DownwardFile = NonNullable<NonNullable<Volume["downwardAPI"]>["items"]>[number];
 
-const TOKEN_SECONDS_MIN = 600;
-const TOKEN_SECONDS_MAX = 2 ** 32;
+const MIN_TOKEN_SECONDS = 600;
+const MAX_TOKEN_SECONDS = 2 ** 32;
 
 export function validateDownwardApi(volume: NonNullable<Volume["downwardAPI"]>, field: string, errors: FieldErrors): void {
   validateMode(volume.defaultMode, `${field}.defaultMode`, errors);
@@ -64,8 +64,8 @@ function validateProjection(source: Source, at: string, field: string, claim: Cl
 function validateToken(token: NonNullable<Source["serviceAccountToken"]>, at: string, field: string, errors: FieldErrors): void {
   const seconds = token.expirationSeconds ?? 0;
   const expiration = `${at}.serviceAccountToken.expirationSeconds`;
-  if (seconds < TOKEN_SECONDS_MIN) errors.invalid(expiration, seconds, "may not specify a duration less than 10 minutes");
-  if (seconds > TOKEN_SECONDS_MAX) errors.invalid(expiration, seconds, "may not specify a duration larger than 2^32 seconds");
+  if (seconds < MIN_TOKEN_SECONDS) errors.invalid(expiration, seconds, "may not specify a duration less than 10 minutes");
+  if (seconds > MAX_TOKEN_SECONDS) errors.invalid(expiration, seconds, "may not specify a duration larger than 2^32 seconds");
   if (!token.path) errors.required(`${field}.path`);
   else nonReservedPath(token.path, `${field}.path`, errors);
 }

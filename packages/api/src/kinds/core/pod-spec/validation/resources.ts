@@ -52,8 +52,8 @@ const isHugePages = (name: string): boolean => name.startsWith(HUGE_PAGES);
 function isPageMultiple(name: string, amount: string): boolean {
   try {
     const size = name.slice(HUGE_PAGES.length);
-    const page_bytes = quantityValue(size);
-    return page_bytes > 0 && parseQuantity(size).nanos % 1_000_000_000n === 0n && quantityValue(amount) % page_bytes === 0;
+    const pageBytes = quantityValue(size);
+    return pageBytes > 0 && parseQuantity(size).nanos % 1_000_000_000n === 0n && quantityValue(amount) % pageBytes === 0;
   } catch (error) {
     if (!(error instanceof QuantityError)) throw error;
     return false; // the name contains no size

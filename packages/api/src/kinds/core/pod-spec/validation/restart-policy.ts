@@ -11,15 +11,15 @@ const POLICIES = ["Always", "Never", "OnFailure"];
 const ACTIONS = ["Restart", "RestartAllContainers"];
 const OPERATORS = ["In", "NotIn"];
 const NO_POLICY = "must specify restartPolicy when restart rules are used";
-const RULES_MAX = 20;
-const EXIT_CODES_MAX = 255;
+const MAX_RULES = 20;
+const MAX_EXIT_CODES = 255;
 
 export function validateRestartPolicy({ restartPolicy, restartPolicyRules = [] }: Container, field: string, errors: FieldErrors): void {
   if (restartPolicy !== undefined && !POLICIES.includes(restartPolicy))
     errors.notSupported(`${field}.restartPolicy`, restartPolicy, POLICIES);
   if (restartPolicyRules.length === 0) return;
   if (restartPolicy === undefined) errors.required(`${field}.restartPolicy`, NO_POLICY);
-  if (restartPolicyRules.length > RULES_MAX) errors.tooMany(`${field}.restartPolicyRules`, restartPolicyRules.length, RULES_MAX);
+  if (restartPolicyRules.length > MAX_RULES) errors.tooMany(`${field}.restartPolicyRules`, restartPolicyRules.length, MAX_RULES);
   restartPolicyRules.forEach(({ action = "", exitCodes }, index) => {
     const at = `${field}.restartPolicyRules[${index}]`;
     if (!ACTIONS.includes(action)) errors.notSupported(`${at}.action`, action, ACTIONS);
@@ -37,7 +37,7 @@ export function validateInitRestartPolicy(container: Container, field: string, e
 
 function validateExitCodes({ operator = "", values = [] }: ExitCodes, field: string, errors: FieldErrors): void {
   if (!OPERATORS.includes(operator)) errors.notSupported(`${field}.operator`, operator, OPERATORS);
-  if (values.length > EXIT_CODES_MAX) errors.tooMany(`${field}.values`, values.length, EXIT_CODES_MAX);
+  if (values.length > MAX_EXIT_CODES) errors.tooMany(`${field}.values`, values.length, MAX_EXIT_CODES);
 }
 
 const RESIZABLE = ["cpu", "memory"];

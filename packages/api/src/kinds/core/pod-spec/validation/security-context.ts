@@ -13,16 +13,16 @@ type ContainerContext = NonNullable<Container["securityContext"]>;
 type SeccompProfile = NonNullable<PodContext["seccompProfile"]>;
 type AppArmorProfile = NonNullable<PodContext["appArmorProfile"]>;
 
-const ID_MAX = 2147483647;
-const SYSCTL_BYTES_MAX = 253;
+const MAX_ID = 2147483647;
+const MAX_SYSCTL_BYTES = 253;
 const SYSCTL_SEGMENT = "[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
 const SYSCTL = `^(${SYSCTL_SEGMENT}[\\./])*${SYSCTL_SEGMENT}$`;
 const SYSCTL_RE = new RegExp(SYSCTL);
 const IPC_SYSCTL = /^(kernel\.(sem|shm(all|max|mni|_rmid_forced)?|msg(max|mnb|mni)?)$|fs\.mqueue\.)/;
-const PROFILE_BYTES_MAX = 4095;
+const MAX_PROFILE_BYTES = 4095;
 
 export function validateId(field: string, id: number | undefined, errors: FieldErrors): void {
-  if (id !== undefined && (id < 0 || id > ID_MAX)) errors.invalid(field, id, `must be between 0 and ${ID_MAX}, inclusive`);
+  if (id !== undefined && (id < 0 || id > MAX_ID)) errors.invalid(field, id, `must be between 0 and ${MAX_ID}, inclusive`);
 }
 
 export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldErrors): void {
@@ -81,8 +81,8 @@ function validateSysctls(
     // "net/ipv4/x" and "net.ipv4.x" are the same sysctl. The first separator determines the notation.
     const normal = /^[^.]*\//.test(name ?? "") ? name.replace(/[./]/g, (mark) => (mark === "." ? "/" : ".")) : (name ?? "");
     if (!name) errors.required(at);
-    else if (byteLength(name) > SYSCTL_BYTES_MAX || !SYSCTL_RE.test(name)) {
-      errors.invalid(at, name, `must have at most ${SYSCTL_BYTES_MAX} characters and match regex ${SYSCTL}`);
+    else if (byteLength(name) > MAX_SYSCTL_BYTES || !SYSCTL_RE.test(name)) {
+      errors.invalid(at, name, `must have at most ${MAX_SYSCTL_BYTES} characters and match regex ${SYSCTL}`);
     } else if (names.has(name)) errors.duplicate(at, name);
     names.add(name);
     // In a host namespace, these sysctls would affect the entire node.
@@ -120,7 +120,7 @@ function validateAppArmor(profile: AppArmorProfile | undefined, field: string, e
   } else if (!path) errors.required(`${field}.localhostProfile`, "must be set when AppArmor type is Localhost");
   else {
     if (path !== path.trim()) errors.invalidIfNew(`${field}.localhostProfile`, path, ["must not be padded with whitespace"]);
-    if (byteLength(path) > PROFILE_BYTES_MAX) errors.tooLong(`${field}.localhostProfile`, PROFILE_BYTES_MAX);
+    if (byteLength(path) > MAX_PROFILE_BYTES) errors.tooLong(`${field}.localhostProfile`, MAX_PROFILE_BYTES);
   }
 }
 

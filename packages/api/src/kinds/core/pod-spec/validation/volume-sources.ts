@@ -10,10 +10,10 @@ type Source = any;
 export type SourceCheck = (source: Source, field: string, errors: FieldErrors) => void;
 
 const HOST_PATH_TYPES = ["", "BlockDevice", "CharDevice", "Directory", "DirectoryOrCreate", "File", "FileOrCreate", "Socket"];
-const PARTITION_MAX = 255;
+const MAX_PARTITION = 255;
 const LUN_RANGE = "must be between 0 and 255, inclusive";
-const DRIVER_BYTES_MAX = 63;
-const TENANT_LENGTH_MAX = 64;
+const MAX_DRIVER_BYTES = 63;
+const MAX_TENANT_LENGTH = 64;
 const HOST_PORTS = "must be a host:port pair or multiple pairs separated by commas";
 const INITIATOR = /^iqn\.\d{4}-\d{2}\.[A-Za-z0-9.-]+:[^,;*&$|\s]+$|^eui.[A-Za-z0-9]{16}$|^naa.[A-Za-z0-9]{32}$/;
 
@@ -35,7 +35,7 @@ const disk =
   (source, field, errors) => {
     require(source, [name], toPath(field), errors);
     const { partition = 0 } = source;
-    if (partition >= 0 && partition <= PARTITION_MAX) return;
+    if (partition >= 0 && partition <= MAX_PARTITION) return;
     errors.invalid(`${toPath(field)}.partition`, partition, "must be between 1 and 255, inclusive");
   };
 
@@ -63,7 +63,7 @@ function initiator(name: string, field: string, errors: FieldErrors, inVolume: b
 }
 
 /** Upstream's length limit for the volume name and the portal combined. */
-const PORTAL_NAME_MAX = 64;
+const MAX_PORTAL_NAME = 64;
 
 /** @param volume the name of the volume, which the error shows at `field` as `badValue` */
 export function portalName(
@@ -74,7 +74,7 @@ export function portalName(
   errors: FieldErrors,
 ): void {
   const rule = "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.";
-  if (initiatorName !== undefined && `${volume}:${targetPortal}`.length > PORTAL_NAME_MAX) errors.invalid(field, badValue, rule);
+  if (initiatorName !== undefined && `${volume}:${targetPortal}`.length > MAX_PORTAL_NAME) errors.invalid(field, badValue, rule);
 }
 
 export function iscsi(source: Source, field: string, errors: FieldErrors, inVolume = false): void {
@@ -88,7 +88,7 @@ export function iscsi(source: Source, field: string, errors: FieldErrors, inVolu
 }
 
 function lun(value: number, field: string, errors: FieldErrors): void {
-  if (value < 0 || value > PARTITION_MAX) errors.invalid(field, value, LUN_RANGE);
+  if (value < 0 || value > MAX_PARTITION) errors.invalid(field, value, LUN_RANGE);
 }
 
 function flocker({ datasetName, datasetUUID }: Source, field: string, errors: FieldErrors): void {
@@ -106,7 +106,7 @@ function withSecret(name: string): SourceCheck {
 
 function quobyte({ registry, tenant, volume }: Source, field: string, errors: FieldErrors): void {
   if (!registry) errors.required(`${field}.registry`, HOST_PORTS);
-  else if ((tenant ?? "").length > TENANT_LENGTH_MAX)
+  else if ((tenant ?? "").length > MAX_TENANT_LENGTH)
     errors.required(`${field}.tenant`, "must be a UUID and may not exceed a length of 64 characters");
   else
     for (const pair of registry.split(","))
@@ -160,7 +160,7 @@ function flexVolume(source: Source, field: string, errors: FieldErrors): void {
 
 export function csiDriverName(name: string | undefined, field: string, errors: FieldErrors): void {
   if (!name) return errors.required(field);
-  if (byteLength(name) > DRIVER_BYTES_MAX) errors.tooLong(field, DRIVER_BYTES_MAX);
+  if (byteLength(name) > MAX_DRIVER_BYTES) errors.tooLong(field, MAX_DRIVER_BYTES);
   errors.invalidEach(field, name, dns1123SubdomainErrors(name.toLowerCase()));
 }
 

@@ -6,10 +6,10 @@ import type { PodSpec } from "../../types.ts";
 
 type WindowsOptions = NonNullable<PodSpec["securityContext"]>["windowsOptions"];
 
-const SPEC_KIB_MAX = 64;
-const DOMAIN_BYTES_MAX = 256;
-const USER_BYTES_MAX = 104;
-const LONG_USER = `runAsUserName's User length must not be longer than ${USER_BYTES_MAX} characters`;
+const MAX_SPEC_KIB = 64;
+const MAX_DOMAIN_BYTES = 256;
+const MAX_USER_BYTES = 104;
+const LONG_USER = `runAsUserName's User length must not be longer than ${MAX_USER_BYTES} characters`;
 const NET_BIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/u;
 const DNS_LABEL = /^[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?$/;
 
@@ -17,8 +17,8 @@ export function validateWindowsOptions(options: WindowsOptions, field: string, e
   const { gmsaCredentialSpecName: name, gmsaCredentialSpec: spec, runAsUserName: user } = options ?? {};
   if (name !== undefined) errors.invalidEach(`${field}.gmsaCredentialSpecName`, name, dns1123SubdomainErrors(name));
   if (spec === "") errors.invalid(`${field}.gmsaCredentialSpec`, spec, "gmsaCredentialSpec cannot be an empty string");
-  else if (spec !== undefined && byteLength(spec) > SPEC_KIB_MAX * 1024)
-    errors.invalid(`${field}.gmsaCredentialSpec`, spec, `gmsaCredentialSpec size must be under ${SPEC_KIB_MAX} KiB`);
+  else if (spec !== undefined && byteLength(spec) > MAX_SPEC_KIB * 1024)
+    errors.invalid(`${field}.gmsaCredentialSpec`, spec, `gmsaCredentialSpec size must be under ${MAX_SPEC_KIB} KiB`);
   if (user !== undefined) errors.invalidEach(`${field}.runAsUserName`, user, userNameErrors(user));
 }
 
@@ -54,12 +54,12 @@ function userNameErrors(name: string): string[] {
   const domain = parts.length === 2 ? parts[0] : undefined;
   const errors: string[] = [];
   if (domain !== undefined) {
-    if (byteLength(domain) >= DOMAIN_BYTES_MAX) errors.push(`runAsUserName's Domain length must be under ${DOMAIN_BYTES_MAX} characters`);
+    if (byteLength(domain) >= MAX_DOMAIN_BYTES) errors.push(`runAsUserName's Domain length must be under ${MAX_DOMAIN_BYTES} characters`);
     if (!NET_BIOS.test(domain) && !domain.split(".").every((label) => DNS_LABEL.test(label)))
       errors.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
   }
   if (user === "") errors.push("runAsUserName's User cannot be empty");
-  else if (byteLength(user) > USER_BYTES_MAX) errors.push(LONG_USER);
+  else if (byteLength(user) > MAX_USER_BYTES) errors.push(LONG_USER);
   if (/^[. ]+$/.test(user)) errors.push("runAsUserName's User cannot contain only periods or spaces");
   if (/["/\\:;|=,+*?<>@[\]]/.test(user)) {
     errors.push("runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]");

@@ -19,7 +19,7 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
   const containers = LISTS.flatMap((list) =>
     (spec[list] ?? []).map((container, index): ContainerWithPath => [`${at}.${list}[${index}]`, container]),
   );
-  const grace_seconds = spec.terminationGracePeriodSeconds ?? 0;
+  const graceSeconds = spec.terminationGracePeriodSeconds ?? 0;
   const names = (spec.imagePullSecrets ?? []).map(({ name }) => name ?? "");
   return [
     ...deprecations(spec, annotations, root),
@@ -40,7 +40,7 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
       ...shadowedEnvWarnings(container, fieldPath),
     ]),
     ...portWarnings(containers),
-    ...(grace_seconds < 0
+    ...(graceSeconds < 0
       ? [`${at}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`]
       : []),
     ...nullSelectorWarnings(spec, at),

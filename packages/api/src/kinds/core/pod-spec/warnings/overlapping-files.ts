@@ -28,7 +28,7 @@ export function overlappingFiles(volumes: readonly Volume[]): string[] {
     ]);
     const missing = sources
       .filter(isEmpty)
-      .slice(0, WARNINGS_MAX)
+      .slice(0, MAX_WARNINGS)
       .map(() => `volume ${JSON.stringify(name)} (Projected) has no sources provided`);
     return [...missing, ...overlaps(name, "Projected", files)];
   });
@@ -50,8 +50,8 @@ function certificateFiles(certificate: Source["podCertificate"]): File[] {
 }
 
 /** A volume may have 100,000 files. These limits keep the work and the number of warnings from being quadratic. */
-const COMPARED_MAX = 250;
-const WARNINGS_MAX = 100;
+const MAX_COMPARED = 250;
+const MAX_WARNINGS = 100;
 
 function overlaps(volume: string, kind: string, files: readonly File[]): string[] {
   const formatted = ({ path, source }: File) => `${JSON.stringify(path)}${source ? ` (${source})` : ""}`;
@@ -59,10 +59,10 @@ function overlaps(volume: string, kind: string, files: readonly File[]): string[
   const warnings: string[] = [];
   const earlier: File[] = [];
   for (const file of files.filter(({ path }) => path)) {
-    if (warnings.length >= WARNINGS_MAX) break;
+    if (warnings.length >= MAX_WARNINGS) break;
     for (const other of earlier.filter((one) => isWithin(file, one) || isWithin(one, file)))
       warnings.push(`volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${formatted(file)} with ${formatted(other)}`);
-    if (earlier.length < COMPARED_MAX) earlier.push(file);
+    if (earlier.length < MAX_COMPARED) earlier.push(file);
   }
   return warnings;
 }

@@ -27,7 +27,7 @@ function clash(port: Port, other: Port): string[] {
  * Each pair of ports with the same number may cause a warning. To keep that from being quadratic, a port is only compared with the first
  * few.
  */
-const COMPARED_MAX = 10;
+const MAX_COMPARED = 10;
 
 export function portWarnings(containers: readonly ContainerWithPath[]): string[] {
   const ports = containers.flatMap(([fieldPath, { ports = [] }]) =>
@@ -37,7 +37,7 @@ export function portWarnings(containers: readonly ContainerWithPath[]): string[]
   const sameNumber = ports.flatMap((port) => {
     const number = `${port.containerPort}/${port.protocol}`;
     const earlier = byNumber.get(number) ?? [];
-    if (earlier.length < COMPARED_MAX) byNumber.set(number, [...earlier, port]);
+    if (earlier.length < MAX_COMPARED) byNumber.set(number, [...earlier, port]);
     return [...withoutHostPort(port), ...earlier.flatMap((other) => clash(port, other))];
   });
   const byName = new Map(ports.toReversed().map(({ name, field }) => [name, field]));
