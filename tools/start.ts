@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { installSystemPackages, onPath } from "../cluster/cli/bin/system-packages.mjs";
-import { buildComponents, type Log, messageOf } from "./lib/command.ts";
+import { buildComponents, formatError, type Log } from "./lib/command.ts";
 import { ROOT, workspaces } from "./lib/repository.ts";
 
 const log: Log = (line) => console.error(` • ${line}`);
@@ -45,7 +45,7 @@ function buildIfStale(): void {
   try {
     buildComponents();
   } catch (error) {
-    fail(messageOf(error));
+    fail(formatError(error));
   }
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, globSync } from "node:fs";
 import { join, relative } from "node:path";
 import { defineConfig, type MarkdownRenderer } from "vitepress";
-import { documents, linkTarget, pageOf, ROOT, sidebar } from "./pages.ts";
+import { documents, getPagePath, linkTarget, ROOT, sidebar } from "./pages.ts";
 
 const pages = documents();
 const allMarkdown = globSync("**/*.md", { cwd: ROOT, exclude: ["**/node_modules", "**/dist"] });
@@ -29,7 +29,7 @@ function resolveLinks(markdown: MarkdownRenderer): void {
         const href = token.attrGet("href") ?? "";
         const target = linkTarget(document, href);
         if (target && !existsSync(join(ROOT, target))) throw new Error(`${document} has a dead link: ${href}`);
-        if (target && pages.has(target)) token.attrSet("href", `/${pageOf(target)}${/#.*/.exec(href)?.[0] ?? ""}`);
+        if (target && pages.has(target)) token.attrSet("href", `/${getPagePath(target)}${/#.*/.exec(href)?.[0] ?? ""}`);
         isUnlinked = target !== undefined && !pages.has(target);
         return !isUnlinked;
       });
@@ -50,7 +50,7 @@ export default defineConfig({
   description: "A multi-node Kubernetes cluster on one host, for learning Kubernetes and testing how it fails",
   srcDir: "..",
   srcExclude: allMarkdown.filter((path) => !pages.has(path)),
-  rewrites: pageOf,
+  rewrites: getPagePath,
   cacheDir: join(ROOT, "node_modules/.cache/vitepress"),
   metaChunk: true,
   // Guides link to Services on the reader's own cluster.

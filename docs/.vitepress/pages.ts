@@ -37,7 +37,7 @@ export function documents(): Set<string> {
 }
 
 /** Returns a document's path in the site: docs/guides/dns.md becomes guides/dns.md, and files outside docs/ go below repository/. */
-export function pageOf(document: string): string {
+export function getPagePath(document: string): string {
   if (document === INDEX) return "index.md";
   return document.startsWith("docs/") ? document.slice("docs/".length) : `repository/${document}`;
 }
@@ -50,7 +50,7 @@ export function sidebar(): DefaultTheme.SidebarItem[] {
     if (token.type !== "list") continue;
     for (const { href, text } of linksIn([token])) {
       const target = linkTarget(INDEX, href);
-      sections.at(-1)?.items.push({ text, link: target ? `/${pageOf(target)}` : href });
+      sections.at(-1)?.items.push({ text, link: target ? `/${getPagePath(target)}` : href });
     }
   }
   return sections;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { afterEach, before, describe, test } from "node:test";
 import { type DrillEnvironment, isLocked, planTrials, runDrillCommand, runTrial } from "@flotilla/drill-runner/core";
 import { type Catalog, type DrillCommand, type DrillView, readCatalog } from "@flotilla/drills";
-import { resultsOf, verifyDrills } from "@flotilla/lab-runner/core";
+import { buildResultsFile, verifyDrills } from "@flotilla/lab-runner/core";
 import { labScripts } from "../../learn/playground/src/labs/scripts.ts";
 import { DrillCluster } from "../../learn/playground/src/testing/drill-cluster.ts";
 
@@ -130,7 +130,7 @@ describe("a learner", () => {
     assert.doesNotMatch(text, /create configmaps/);
     assert.ok(!isLocked(cluster.env));
 
-    const results = resultsOf(cluster.env.lab)?.text ?? "";
+    const results = buildResultsFile(cluster.env.lab)?.text ?? "";
     const summary = (file: string) => verifyDrills([JSON.parse(file)]).map(({ drill, points, problem }) => [drill, points, problem]);
     assert.deepEqual(summary(results), [["a+b", 80, undefined]]);
     assert.deepEqual(summary(results.replace("hinted", "reset")), [["?", 0, "changed"]]);

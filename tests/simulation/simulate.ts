@@ -2,7 +2,7 @@ import { flushAllMicrotasks, Simulator } from "@flotilla/etcd/virtual";
 import { connect, SimProcess } from "@flotilla/playground/simulation";
 import { ViolationError } from "@flotilla/raft/testing/checker.ts";
 import { checkAcknowledged } from "./checks/acknowledged.ts";
-import { unfinished } from "./checks/converged.ts";
+import { listUnfinished } from "./checks/converged.ts";
 import { checkJobs } from "./checks/jobs.ts";
 import { Running } from "./checks/running.ts";
 import { Watcher } from "./checks/watches.ts";
@@ -116,7 +116,7 @@ class ClusterSimulation {
   private async converge(): Promise<number> {
     for (let waitedMs = 0; ; waitedMs += CHECK_MS) {
       await this.advance(CHECK_MS);
-      const left = [...unfinished(this.written), ...this.watcher.missing(this.written)];
+      const left = [...listUnfinished(this.written), ...this.watcher.missing(this.written)];
       if (left.length === 0) return waitedMs;
       if (waitedMs >= MAX_CONVERGE_MS) throw new ViolationError(`after ${waitedMs / 1000} s without faults: ${left.join("; ")}`);
     }

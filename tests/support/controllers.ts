@@ -27,7 +27,7 @@ export const NO_UPSTREAM =
   "skipped: upstream's kube-controller-manager and kube-scheduler are not here. Put them on the PATH, or name them in KUBE_CONTROLLER_MANAGER and KUBE_SCHEDULER.";
 
 /** Returns the version of an upstream binary, such as "Kubernetes v1.36.2". */
-export const versionOf = (program: string): string => spawnSync(program, ["--version"], { encoding: "utf8" }).stdout.trim();
+export const readVersion = (program: string): string => spawnSync(program, ["--version"], { encoding: "utf8" }).stdout.trim();
 
 function findBinary(variable: string, program: string): string | undefined {
   const { env } = process;

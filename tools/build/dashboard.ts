@@ -59,7 +59,7 @@ export function assetName(files: Files, entry: string, extension: string): strin
   return basename(path);
 }
 
-export const assetsOf = (outputs: readonly OutputFile[]): Files =>
+export const collectAssets = (outputs: readonly OutputFile[]): Files =>
   new Map(outputs.map(({ path, contents }) => [`assets/${basename(path)}`, Buffer.from(contents)]));
 
 /** Writes the dashboard to dist/dashboard. */
@@ -90,7 +90,7 @@ export async function bundlePage(
     entryNames: "[name]-[hash]",
     chunkNames: "[name]-[hash]",
   });
-  const files: Files = new Map([...assetsOf(outputs), ...scripts]);
+  const files: Files = new Map([...collectAssets(outputs), ...scripts]);
   const names: Record<string, string> = {
     ...values,
     SCRIPT: assetName(files, "main", ".js"),

@@ -9,9 +9,9 @@ import type { BuildOptions, Plugin } from "esbuild";
 import { glob, ROOT, readText } from "../lib/repository.ts";
 import {
   assetName,
-  assetsOf,
   bundlePage,
   bundleStandalonePage,
+  collectAssets,
   contentHash,
   type Files,
   fillTemplate,
@@ -109,7 +109,7 @@ const bundleWithShims = (bundler: Bundler, entry: string, options: BuildOptions 
 /** Bundles the cluster into its entry point, the parts that it loads on demand, such as the drill runner, and the chunks that they share. */
 async function bundleCluster(bundler: Bundler): Promise<Files> {
   const names = { outdir: "/assets", entryNames: "cluster-main-[hash]", chunkNames: "cluster-[name]-[hash]" };
-  return assetsOf(await bundler.bundle({ ...WITH_SHIMS, ...names, entryPoints: [CLUSTER], splitting: true }));
+  return collectAssets(await bundler.bundle({ ...WITH_SHIMS, ...names, entryPoints: [CLUSTER], splitting: true }));
 }
 
 /** Returns the Node.js APIs without a shim that the cluster's bundle refers to, such as "fs.close". */

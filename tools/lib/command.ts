@@ -33,7 +33,7 @@ export function exitWithUsage(message: string): never {
   process.exit(2);
 }
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const formatError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Exits once stdout is flushed. `process.exit` alone would drop the output that a pipe hasn't accepted yet. */
 export function flushAndExit(code: number): void {
@@ -49,7 +49,7 @@ export async function loadMain<Result>(path: string): Promise<(args: string[]) =
 export async function runMain(path: string, args: string[]): Promise<number> {
   const main = await loadMain<number>(path);
   return main(args).catch((error: unknown) => {
-    console.error(messageOf(error));
+    console.error(formatError(error));
     return 2;
   });
 }

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { messageOf, run } from "../lib/command.ts";
+import { formatError, run } from "../lib/command.ts";
 import { readText } from "../lib/repository.ts";
 
 const ARCHITECTURES = ["amd64", "arm64"];
@@ -78,7 +78,7 @@ export function saveImages(name: string, architectures: string[], directory: str
       buildImage(architecture, image);
       publishable.push(image);
     } catch (error) {
-      console.log(messageOf(error));
+      console.log(formatError(error));
       if (architecture !== HOST_ARCHITECTURE) {
         console.log(`There is no image for ${architecture}, because the Dockerfile failed to build.`);
         continue;

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
-import { exitWithUsage, messageOf, run } from "../lib/command.ts";
+import { exitWithUsage, formatError, run } from "../lib/command.ts";
 import { git, ROOT, readText } from "../lib/repository.ts";
 import { markReleased } from "./changelog.ts";
 import { writeChart } from "./chart.ts";
@@ -25,7 +25,7 @@ try {
   if (command === "image") releaseImage(commandArgs);
   else release(process.argv.slice(2));
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(formatError(error));
   process.exitCode = 1;
 }
 
@@ -76,7 +76,7 @@ function release(args: string[]): void {
   } catch (error) {
     // The working tree was clean, so nothing else is lost.
     git("reset", "--hard", previousCommit);
-    throw new Error(`${messageOf(error)}\nNothing was released, and the version is unchanged.`, { cause: error });
+    throw new Error(`${formatError(error)}\nNothing was released, and the version is unchanged.`, { cause: error });
   }
 }
 

@@ -1,7 +1,7 @@
 // Decides which test files share a process. Loading the modules that a test imports takes longer than most tests, so quick tests share one.
 import { availableParallelism } from "node:os";
 import { type Job, MAX_PROCESSES_PER_CPU } from "./scheduler.ts";
-import { directoryOf, SUITES } from "./suites.ts";
+import { getSuiteDirectory, SUITES } from "./suites.ts";
 
 /** Tests in these directories start processes or simulate clusters. */
 const SLOW_DIRECTORY = /\/(integration|simulation|leaks)(?=\/)/;
@@ -79,13 +79,14 @@ const LARGE = [
 const NO_CLUSTER = /^tests\/(e2e\/cluster\/etcd-|(e2e\/(browsers|envtest)|packaging\/(image|packages))\/smoke)/;
 
 function timeoutOf(file: string): number {
-  if (file.startsWith(`${directoryOf("vm")}/`)) return TIMEOUTS_SECONDS.vm;
-  if (file.startsWith(`${directoryOf("databases")}/`)) return TIMEOUTS_SECONDS.databases * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
+  if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
+  if (file.startsWith(`${getSuiteDirectory("databases")}/`))
+    return TIMEOUTS_SECONDS.databases * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
   return TIMEOUTS_SECONDS.e2e;
 }
 
 /** Returns the jobs for the test files of a stage, in the order in which they should start. */
-export function jobsOf(stage: string, files: string[]): Job[] {
+export function planJobs(stage: string, files: string[]): Job[] {
   if (stage === "e2e" || stage in SUITES) {
     const sorted = [...LARGE.filter((file) => files.includes(file)), ...files.filter((file) => !LARGE.includes(file))];
     return sorted.map((file) => ({

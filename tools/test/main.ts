@@ -4,15 +4,15 @@ import { once } from "node:events";
 import { availableParallelism, cpus } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { exitWithUsage, flushAndExit, type Log, messageOf } from "../lib/command.ts";
+import { exitWithUsage, flushAndExit, formatError, type Log } from "../lib/command.ts";
 import { glob, ROOT, workspaces } from "../lib/repository.ts";
 import { changedTests } from "./changed.ts";
-import { jobsOf, withoutSlowTests } from "./jobs.ts";
+import { planJobs, withoutSlowTests } from "./jobs.ts";
 import { testDrills, testLabs } from "./labs.ts";
 import { prepareHost } from "./requirements.ts";
 import { cpuBreakdown, type Result, summary } from "./results.ts";
 import { runJobs } from "./scheduler.ts";
-import { directoryOf, SUITES, smokeTestOf } from "./suites.ts";
+import { getSmokeTest, getSuiteDirectory, SUITES } from "./suites.ts";
 
 const TESTS = {
   architecture: ["tests/architecture/*.test.ts"],
@@ -21,7 +21,7 @@ const TESTS = {
     "tests/{perf/{bench,soak/leaks,soak/tab},simulation,support,upstream/{api-fuzzer,conformance,kubectl}}/*.test.ts",
     "tools/**/*.test.ts",
   ],
-  e2e: ["tests/e2e/cluster/*.test.ts", ...Object.keys(SUITES).map(smokeTestOf)],
+  e2e: ["tests/e2e/cluster/*.test.ts", ...Object.keys(SUITES).map(getSmokeTest)],
 };
 /** The stages without test files, each with its script and arguments. */
 const CHECKS: Record<string, string[]> = {
@@ -63,7 +63,7 @@ function parseCommandLine(args: string[]) {
       allowPositionals: true,
     });
   } catch (error) {
-    return exitWithUsage(`${messageOf(error)}\n\n${USAGE}`);
+    return exitWithUsage(`${formatError(error)}\n\n${USAGE}`);
   }
 }
 
@@ -77,7 +77,7 @@ function parseList(kind: string, text: string, known: string[]): string[] {
 
 /** Returns the test files of a suite, without its smoke test. */
 function filesOfSuite(suite: string): string[] {
-  const files = glob(`${directoryOf(suite)}/**/*.test.ts`).filter((file) => file !== smokeTestOf(suite));
+  const files = glob(`${getSuiteDirectory(suite)}/**/*.test.ts`).filter((file) => file !== getSmokeTest(suite));
   return files.length > 0 ? files : exitWithUsage(`the suite ${suite} has no test files`);
 }
 
@@ -107,7 +107,7 @@ function selectTests(all: TestFiles, paths: string[], changed: boolean): TestFil
   const isBelow = (file: string, path: string) => file === path || file.startsWith(`${path.replace(/\/+$/, "")}/`);
   const matching = (files: string[]) => files.filter((file) => paths.some((path) => isBelow(file, path)));
   // A path inside a suite selects from all of its tests, not only its smoke test.
-  const suites = Object.keys(SUITES).filter((suite) => paths.some((path) => isBelow(path, directoryOf(suite))));
+  const suites = Object.keys(SUITES).filter((suite) => paths.some((path) => isBelow(path, getSuiteDirectory(suite))));
   const e2e = [...all.e2e, ...suites.flatMap(filesOfSuite)];
   const candidates = [...e2e, ...all.unit, ...all.architecture];
   for (const path of paths) if (!candidates.some((file) => isBelow(file, path))) exitWithUsage(`there are no tests at ${path}`);
@@ -157,7 +157,7 @@ async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[
   };
   const startMs = Date.now();
   const cpuAtStartSeconds = hostCpuTimeSeconds();
-  const jobs = [...tests].flatMap(([stage, files]) => jobsOf(stage, files));
+  const jobs = [...tests].flatMap(([stage, files]) => planJobs(stage, files));
   const finished: { stage: string; results: Result[]; elapsedMs: number }[] = [];
   await runJobs(jobs, env, ({ stage }, results) => finished.push({ stage, results, elapsedMs: Date.now() - startMs }));
   for (const stage of tests.keys()) {

@@ -69,7 +69,7 @@ const REQUIREMENTS: Record<string, Requirement> = {
 };
 
 /** Returns the requirements of these test files, by name. */
-export function requirementsOf(files: string[]): Map<string, Requirement> {
+export function listRequirements(files: string[]): Map<string, Requirement> {
   const isRequired = ({ files: patterns }: Requirement) => patterns.some((pattern) => files.some((file) => pattern.test(file)));
   return new Map(Object.entries(REQUIREMENTS).filter(([, requirement]) => isRequired(requirement)));
 }
@@ -90,7 +90,7 @@ async function installRegistry(log: Log): Promise<void> {
  * @returns a function that stops what was started, if anything was
  */
 export async function prepareHost(files: string[], log: Log): Promise<Stop | undefined> {
-  const required = requirementsOf(files);
+  const required = listRequirements(files);
   if (required.size === 0) return undefined;
   const commands = Object.fromEntries([...required.values()].flatMap(({ packages }) => Object.entries(packages)));
   if (required.has("network")) installClusterTools(log, commands);

@@ -9,7 +9,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { exitWithUsage, messageOf } from "../lib/command.ts";
+import { exitWithUsage, formatError } from "../lib/command.ts";
 
 const { values } = parseArgs({
   options: {
@@ -43,7 +43,7 @@ interface SeedResult {
 const simulate = values.core ? await raftSimulation() : values.cluster ? await clusterSimulation() : await etcdSimulation();
 /** The flags that select the same simulation in another invocation. */
 const modeFlags = values.core ? ["--core"] : values.cluster ? ["--cluster"] : [];
-const firstLine = (error: unknown) => messageOf(error).split("\n")[0];
+const firstLine = (error: unknown) => formatError(error).split("\n")[0];
 
 async function etcdSimulation(): Promise<Simulation> {
   const { simulateEtcd } = await import("../../services/etcd/src/simulation/simulate.ts");
@@ -80,7 +80,7 @@ async function runScenario(link: string): Promise<void> {
   const seed = values.seed === undefined ? (scenario.seed ?? 1) : integerFlag("seed");
   const { simulator, states, scenarioDone } = openCluster({ scenario: { ...scenario, seed }, seed, nowMs: 0, speed: () => 1 });
   scenarioDone.catch((error: unknown) => {
-    console.error(messageOf(error));
+    console.error(formatError(error));
     process.exitCode = 1;
   });
   console.log(`seed ${seed}`);

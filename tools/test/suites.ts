@@ -32,5 +32,5 @@ export const SUITES = {
 
 const PACKAGING = ["helm", "image", "packages"];
 
-export const directoryOf = (suite: string): string => `tests/${PACKAGING.includes(suite) ? "packaging" : "e2e"}/${suite}`;
-export const smokeTestOf = (suite: string): string => `${directoryOf(suite)}/smoke.test.ts`;
+export const getSuiteDirectory = (suite: string): string => `tests/${PACKAGING.includes(suite) ? "packaging" : "e2e"}/${suite}`;
+export const getSmokeTest = (suite: string): string => `${getSuiteDirectory(suite)}/smoke.test.ts`;

@@ -94,7 +94,7 @@ export const toInteger = (stored: unknown): number => (/^\d{1,15}$/.test(String(
 export const toIntegerOrNull = (stored: unknown): number | null => (stored === null || stored === undefined ? null : toInteger(stored));
 
 /** The value that an operation writes and, for a compare-and-swap, the one that it expects. */
-export function operandsOf({ value }: Invocation): { written: string; expected: string } {
+export function getOperands({ value }: Invocation): { written: string; expected: string } {
   return Array.isArray(value) ? { written: String(value[1]), expected: String(value[0]) } : { written: String(value), expected: "" };
 }
 

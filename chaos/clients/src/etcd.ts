@@ -5,8 +5,8 @@ import { callOnce } from "@flotilla/rpc/transport";
 import {
   type Connect,
   closeOn,
+  getOperands,
   memberTlsOptions,
-  operandsOf,
   routeRequest,
   type TlsFields,
   tlsOptions,
@@ -39,7 +39,7 @@ export const connectEtcd: Connect<EtcdConfig> = async (
   return {
     async execute(invocation) {
       const { f, key, final } = invocation;
-      const { written, expected } = operandsOf(invocation);
+      const { written, expected } = getOperands(invocation);
       if (f === "read") {
         // "0" follows "/" in ASCII.
         const range = model === "set" ? { key: Buffer.from(`${key}/`), rangeEnd: Buffer.from(`${key}0`) } : { key: Buffer.from(key) };

@@ -1,7 +1,7 @@
 import { hasErrorCode } from "@flotilla/base";
 import type { ModelName, Value } from "@flotilla/checkers";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import { type Connect, closeOn, operandsOf, RejectedError, routeRequest, type TlsFields } from "./connection.ts";
+import { type Connect, closeOn, getOperands, RejectedError, routeRequest, type TlsFields } from "./connection.ts";
 import { expand } from "./variables.ts";
 
 interface RequestTemplate {
@@ -38,7 +38,7 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
       const hasResult = f === "read" || f === "dequeue";
       const template = hasResult ? config.read : f === "cas" ? config.cas : config.write;
       if (!template) throw new RejectedError(`there is no request for ${f}`);
-      const { written, expected } = operandsOf(invocation);
+      const { written, expected } = getOperands(invocation);
       const fill = (text: string) => expand(text, { KEY: key, VALUE: written, EXPECTED: expected });
       const headers = Object.fromEntries(Object.entries({ host, ...config.headers }).map(([name, value]) => [name, fill(value)]));
       const body = template.body === undefined ? {} : { body: Buffer.from(fill(template.body)) };

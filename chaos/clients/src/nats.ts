@@ -1,7 +1,7 @@
 // A set is a stream in file storage, with one message for each element.
 import { AckPolicy, JetStreamApiCodes, JetStreamApiError, type JetStreamManager, jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
-import { type Connect, closeOn, memberTlsOptions, operandsOf, routeRequest, type TlsFields, tlsOptions, toInteger } from "./connection.ts";
+import { type Connect, closeOn, getOperands, memberTlsOptions, routeRequest, type TlsFields, tlsOptions, toInteger } from "./connection.ts";
 
 interface NatsConfig {
   servers: string[];
@@ -34,7 +34,7 @@ export const connectNats: Connect<NatsConfig> = async ({ servers, replicas, user
     async execute(invocation) {
       if (first.replica) return { value: await readCopy(manager, stream, node) };
       if (invocation.f === "read") return { node, value: await readAll(manager, stream) };
-      await jetstream(connection).publish(stream, operandsOf(invocation).written);
+      await jetstream(connection).publish(stream, getOperands(invocation).written);
       return { node };
     },
   };

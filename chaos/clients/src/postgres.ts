@@ -4,8 +4,8 @@ import { Client, DatabaseError } from "pg";
 import {
   type Connect,
   closeOn,
+  getOperands,
   hasElements,
-  operandsOf,
   RejectedError,
   type Result,
   type TlsFields,
@@ -73,7 +73,7 @@ export const connectPostgres: Connect<PostgresConfig> = async ({ username, tls, 
 
 /** Returns the SQL, and its parameters after the key. */
 function statementOf(invocation: Invocation, model: ModelName, returning: string): [text: string, ...values: string[]] {
-  const { written, expected } = operandsOf(invocation);
+  const { written, expected } = getOperands(invocation);
   const upsert = (value: string) =>
     `INSERT INTO flotilla_values VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = ${value} ${returning}`;
   switch (invocation.f) {

@@ -5,8 +5,8 @@ import { Redis, type RedisOptions } from "ioredis";
 import {
   type Connect,
   closeOn,
+  getOperands,
   hasElements,
-  operandsOf,
   RejectedError,
   type Result,
   type TlsFields,
@@ -114,7 +114,7 @@ type Command = [name: string, ...args: string[]];
 
 function commandOf(invocation: Invocation, model: ModelName): Command {
   const { f, key } = invocation;
-  const { written, expected } = operandsOf(invocation);
+  const { written, expected } = getOperands(invocation);
   switch (f) {
     case "add":
     case "enqueue":

@@ -15,7 +15,7 @@ import { durationToMs } from "./kinds/duration.ts";
 import { compare, type Result } from "./report/compare.ts";
 import { comparePage } from "./report/compare-page.ts";
 import { readReports } from "./reports/files.ts";
-import { listReports, summaryOf, trend } from "./reports/overview.ts";
+import { listReports, summarizeReport, trend } from "./reports/overview.ts";
 
 const environment = Object.fromEntries(
   Object.entries(process.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
@@ -44,7 +44,7 @@ function compareReports(files: readonly string[], dir: string, { clock }: BaseDe
 async function showReports(dir: string, experiment: string, open: boolean, json: boolean): Promise<void> {
   const reports = readReports(dir).filter((report) => experiment === "" || report.experiment === experiment);
   const newest = reports.sort((a, b) => (a.date < b.date ? -1 : 1)).at(-1);
-  if (json) print(`${JSON.stringify(reports.map(summaryOf), null, 2)}\n`);
+  if (json) print(`${JSON.stringify(reports.map(summarizeReport), null, 2)}\n`);
   else if (experiment && newest) print(`${trend(reports)}Latest report: ${newest.page}\n`);
   else print(experiment ? `No report of ${experiment}.\n` : listReports(reports));
   if (!open || !newest) return;

@@ -4,7 +4,7 @@ import { FAILOVER_MODES } from "@flotilla/cluster-spec";
 import { createBootstrapToken } from "@flotilla/pki";
 import { Argument, Command, Option } from "commander";
 import { CERTIFICATE_NAMES, checkExpiration } from "./certs.ts";
-import { clientOf } from "./control-plane.ts";
+import { createClient } from "./control-plane.ts";
 import type { HostDeps } from "./dependencies.ts";
 import { addressToward } from "./host-address.ts";
 import { printImages, saveImages } from "./image-archive.ts";
@@ -136,7 +136,7 @@ function initCommand(program: Command, deps: HostDeps): void {
 
 async function runPhase(deps: HostDeps, args: string, { certificateKey }: { certificateKey?: string }): Promise<void> {
   if (args !== "phase upload-certs") throw new Error(`'init ${args}': only 'init phase upload-certs' can be run by itself`);
-  const client = clientOf(deps, "admin.conf");
+  const client = createClient(deps, "admin.conf");
   await uploadCertificates(deps, client, certificateKey ?? createCertificateKey(deps.random)).finally(() => client.close());
 }
 

@@ -27,7 +27,7 @@ export interface ClusterSettings {
 }
 
 /** Returns the spec for this control plane node. It lists no other node: the API server uses only the local etcd member. */
-export const specOf = (
+export const buildSpec = (
   node: { name: string; address: string },
   { podSubnet, serviceSubnet, controlPlaneEndpoint, failover }: ClusterSettings,
 ): ClusterSpec => ({
@@ -72,7 +72,7 @@ export function writeManifests({ terminal }: HostDeps, { host }: HostLayout, spe
 }
 
 /** Creates a client from a kubeconfig in /etc/kubernetes. */
-export const clientOf = ({ connect }: HostDeps, file: string): ApiClient =>
+export const createClient = ({ connect }: HostDeps, file: string): ApiClient =>
   connect(loadKubeconfig(join(KUBERNETES, file), (path) => readFileSync(path, "utf8")));
 
 export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { nodes }: ClusterSpec): Promise<void> {

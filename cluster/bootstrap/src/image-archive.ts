@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
-import { bundleOf, componentEnv, nodeCommand } from "@flotilla/cluster-spec";
+import { componentEnv, getBundlePath, nodeCommand } from "@flotilla/cluster-spec";
 import { ADDON_COMPONENTS, componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import { packImages } from "@flotilla/oci/pack-directory.ts";
@@ -35,7 +35,7 @@ export async function saveImages({ dist, path, terminal }: HostDeps, archive: st
     await copyBinary(root, process.execPath);
     for (const component of ADDON_COMPONENTS) {
       for (const extension of ["js", "mjs"]) {
-        const file = `${bundleOf(component)}.${extension}`;
+        const file = `${getBundlePath(component)}.${extension}`;
         copyFileSync(join(dist, file), join(root, DIST, file));
       }
     }

@@ -3,18 +3,18 @@ import { join } from "node:path";
 import { GIT_VERSION } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
-import { failoverArgs, installDirsOf } from "@flotilla/cluster-spec";
+import { failoverArgs, getInstallDirs } from "@flotilla/cluster-spec";
 import { applyAddons, clusterInfo, ENCRYPTION_KEY, kubeadmConfig } from "@flotilla/cluster-spec/addons/index.ts";
 import { componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
 import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
 import { adminBinding, BOOTSTRAP_PERMISSIONS, kubeletConfigObjects, kubeletConfiguration, putAll } from "./cluster-objects.ts";
 import {
+  buildSpec,
   type ClusterSettings,
-  clientOf,
   controlPlaneChecks,
+  createClient,
   markControlPlanePhase,
-  specOf,
   waitForControlPlane,
   writeCredentials,
   writeManifests,
@@ -58,7 +58,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
   const layout = hostLayout(options.nodeName);
   const node = { name: options.nodeName, address: options.address };
   const { encryptPodNetwork } = options;
-  const spec = { ...specOf(node, options), multiHost: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork } };
+  const spec = { ...buildSpec(node, options), multiHost: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork } };
   const token = options.token ?? createBootstrapToken(deps.random);
   const certificateKey = options.uploadCerts ? (options.certificateKey ?? createCertificateKey(deps.random)) : undefined;
   terminal.print(`[init] Using Kubernetes version: ${GIT_VERSION}`);
@@ -72,7 +72,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
   await phase("kubelet-start", () =>
     startNode(layout, { node: { ...node, failover: spec.failover }, configuration, flags, dist: deps.dist }, deps),
   );
-  const client = clientOf(deps, "super-admin.conf");
+  const client = createClient(deps, "super-admin.conf");
   try {
     await phase("wait-control-plane", () => {
       const dir = JSON.stringify(layout.host.manifests);
@@ -153,7 +153,7 @@ async function installAddons({ clock, terminal }: HostDeps, client: ApiClient, l
     spec,
     nodesDir: "",
     image: (component: string) => componentImage(component, spec),
-    installDirs: installDirsOf(hostInstall(layout)),
+    installDirs: getInstallDirs(hostInstall(layout)),
     dnsReplicas: DNS_REPLICAS,
   };
   await applyAddons(client, clock, params, { kubeconfig: publicKubeconfig(spec), config: JSON.stringify(spec) });

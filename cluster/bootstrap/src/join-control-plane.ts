@@ -5,7 +5,7 @@ import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { parse } from "yaml";
 import {
   type ClusterSettings,
-  clientOf,
+  createClient,
   markControlPlanePhase,
   waitForControlPlane,
   writeCredentials,
@@ -67,7 +67,7 @@ export async function prepareControlPlane(
 export async function startControlPlane(deps: HostDeps, layout: HostLayout, spec: ClusterSpec): Promise<void> {
   const { clock, terminal } = deps;
   const node = spec.nodes[0]!;
-  const client = clientOf(deps, "admin.conf");
+  const client = createClient(deps, "admin.conf");
   try {
     const { items } = await client.list(Nodes, { labelSelector: "node-role.kubernetes.io/control-plane" });
     const others = items

@@ -7,7 +7,7 @@ import { FAILOVER_KEY, POD_NETWORK } from "@flotilla/cluster-spec/addons/index.t
 import { type BootstrapToken, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
-import { controlPlaneChecks, specOf } from "./control-plane.ts";
+import { buildSpec, controlPlaneChecks } from "./control-plane.ts";
 import type { HostDeps } from "./dependencies.ts";
 import { type DiscoveredCluster, discover } from "./discovery.ts";
 import { addressToward } from "./host-address.ts";
@@ -102,7 +102,7 @@ async function joinControlPlane(
   { clusterConfiguration, failover }: PreflightResult,
   options: NonNullable<JoinOptions["controlPlane"]>,
 ): Promise<void> {
-  const spec = specOf(start.node, { ...parseClusterSettings(clusterConfiguration), failover });
+  const spec = buildSpec(start.node, { ...parseClusterSettings(clusterConfiguration), failover });
   const flags = [...(start.flags ?? []), ...failoverArgs(spec, "control-plane-kubelet")];
   await phase("control-plane-prepare", () => prepareControlPlane(deps, layout, spec, client, options));
   await phase("kubelet-start", () => startNode(layout, { ...start, node: { ...start.node, failover }, flags }, deps));

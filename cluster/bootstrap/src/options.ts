@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { familyOf, parseCidr, parseDuration, rangesOverlap } from "@flotilla/base";
+import { getIpFamily, parseCidr, parseDuration, rangesOverlap } from "@flotilla/base";
 import { type BootstrapToken, parseBootstrapToken } from "@flotilla/pki";
 import { InvalidArgumentError } from "commander";
 import { PATTERN } from "./tokens.ts";
@@ -28,7 +28,7 @@ export const cidrParser =
   (text: string): string => {
     const cidr = parseCidr(text);
     if (!cidr) throw new InvalidArgumentError("Use a CIDR such as 10.244.0.0/16.");
-    if (familyOf(text) === "IPv6") throw new InvalidArgumentError("Multi-host clusters only support IPv4.");
+    if (getIpFamily(text) === "IPv6") throw new InvalidArgumentError("Multi-host clusters only support IPv4.");
     if (cidr.prefix > MAX_PREFIX[kind]) throw new InvalidArgumentError(`Use /${MAX_PREFIX[kind]} or a larger range.`);
     return text;
   };

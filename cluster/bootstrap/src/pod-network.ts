@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { ConfigMaps } from "@flotilla/api";
 import { loadKubeconfig } from "@flotilla/client";
-import { installDirsOf } from "@flotilla/cluster-spec";
+import { getInstallDirs } from "@flotilla/cluster-spec";
 import { podNetworkObjects } from "@flotilla/cluster-spec/addons/index.ts";
 import { componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import { stringify } from "yaml";
-import { specOf } from "./control-plane.ts";
+import { buildSpec } from "./control-plane.ts";
 import type { HostDeps } from "./dependencies.ts";
 import { hostInstall } from "./install.ts";
 import { parseClusterSettings } from "./join-control-plane.ts";
@@ -23,8 +23,8 @@ export async function printPodNetwork(deps: HostDeps, kubeconfig: string): Promi
     const settings = parseClusterSettings(data?.["ClusterConfiguration"] ?? "");
     if (!settings.podSubnet) throw new Error("this cluster has no pod CIDR: 'kubeadm init' needs --pod-network-cidr");
     const address = new URL(access.server).hostname;
-    const spec = { ...specOf({ name: "", address }, { ...settings, failover: "default" }), loadBalancer: address };
-    const installDirs = installDirsOf(hostInstall(hostLayout("")));
+    const spec = { ...buildSpec({ name: "", address }, { ...settings, failover: "default" }), loadBalancer: address };
+    const installDirs = getInstallDirs(hostInstall(hostLayout("")));
     const objects = podNetworkObjects({ spec, installDirs, image: (component) => componentImage(component, spec) });
     deps.terminal.print(objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n"));
   } finally {

@@ -8,7 +8,7 @@ import { clusterExists, connectDaemon } from "./daemon.ts";
 import { resolveNamespace } from "./namespace.ts";
 import { realPath } from "./real-path.ts";
 import { clustersIn } from "./select-cluster.ts";
-import { type CommonOptions, checkStatePath, type HostEnvironment, type Settings, settingsOf } from "./settings.ts";
+import { type CommonOptions, checkStatePath, type HostEnvironment, readSettings, type Settings } from "./settings.ts";
 
 /** The environment of commands on the host. */
 export interface Context extends CommandContext {
@@ -33,7 +33,7 @@ export async function withControl<T>(
   action: (session: Session) => Promise<T>,
   create = false,
 ): Promise<T> {
-  const settings = settingsOf(options, context.hostEnv);
+  const settings = readSettings(options, context.hostEnv);
   if (!create && (await targetsHostCluster(options, settings))) return withHostControl(context, settings, action);
   context.selected.cluster = settings.name;
   checkStatePath(settings);

@@ -1,13 +1,13 @@
 // What the CLI does differently while a drill is open.
 import { appendFileSync, existsSync } from "node:fs";
-import { commandLogOf, lockFileOf } from "@flotilla/drills/lock.ts";
+import { getCommandLog, getLockFile } from "@flotilla/drills/lock.ts";
 import type { Action } from "@flotilla/drills/view.ts";
 import { DrillLockedError } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 
 type Cluster = Pick<Settings, "stateDir">;
 
-export const isLocked = ({ stateDir }: Cluster): boolean => existsSync(lockFileOf(stateDir));
+export const isLocked = ({ stateDir }: Cluster): boolean => existsSync(getLockFile(stateDir));
 
 /** @throws DrillLockedError */
 export function checkUnlocked(cluster: Cluster): void {
@@ -16,5 +16,5 @@ export function checkUnlocked(cluster: Cluster): void {
 
 /** Notes a command for the debrief, because no audit log has it. */
 export function noteCommand(cluster: Cluster, action: Action): void {
-  if (isLocked(cluster)) appendFileSync(commandLogOf(cluster.stateDir), `${JSON.stringify(action)}\n`);
+  if (isLocked(cluster)) appendFileSync(getCommandLog(cluster.stateDir), `${JSON.stringify(action)}\n`);
 }

@@ -7,6 +7,6 @@ export { powerCommands } from "./commands/power.ts";
 export { serviceCommand } from "./commands/service.ts";
 export { statusCommands } from "./commands/status.ts";
 export { whyCommand } from "./commands/why.ts";
-export { languageOf } from "./language.ts";
+export { resolveLanguage } from "./language.ts";
 export { runCommands } from "./run-commands.ts";
 export type { CommonOptions } from "./settings.ts";

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { hasLength, unlessErrorCode } from "@flotilla/base";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
-import { ownershipOf } from "@flotilla/process/owned-directory.ts";
+import { readOwnership } from "@flotilla/process/owned-directory.ts";
 import { currentContextIn } from "./kubeconfig-file.ts";
 
 export const DEFAULT_NAME = "flotilla";
@@ -10,7 +10,7 @@ export const DEFAULT_NAME = "flotilla";
 /** Whether a directory holds a cluster, even a damaged one. A rejected `up` leaves a directory without one. */
 export function isCluster(directory: string): boolean {
   if (!["cluster.json", "nodes"].some((name) => existsSync(join(directory, name)))) return false;
-  return unlessErrorCode(["EACCES"], () => ownershipOf(directory, CLUSTER_DIRECTORY)) === "owned";
+  return unlessErrorCode(["EACCES"], () => readOwnership(directory, CLUSTER_DIRECTORY)) === "owned";
 }
 
 /** Returns the names of all clusters in a directory. */

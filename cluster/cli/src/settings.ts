@@ -55,7 +55,7 @@ export interface CommonOptions {
   output?: string;
 }
 
-export function settingsOf(options: CommonOptions, hostEnv: HostEnvironment): Settings {
+export function readSettings(options: CommonOptions, hostEnv: HostEnvironment): Settings {
   const dir = resolve(options.stateDir ?? hostEnv.flotillaHome ?? join(hostEnv.home, ".flotilla"));
   const kubeconfigs = kubeconfigFiles(options.kubeconfig ?? hostEnv.kubeconfig, hostEnv.home);
   const name = options.name ?? defaultCluster(dir, kubeconfigs);

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import type { OptionValues } from "commander";
 import type { Context } from "./context.ts";
 import { contextFiles } from "./context-files.ts";
-import { languageOf } from "./language.ts";
-import { settingsOf } from "./settings.ts";
+import { resolveLanguage } from "./language.ts";
+import { readSettings } from "./settings.ts";
 
 /** Spawns the lab runner or the drill runner on the user's terminal. Resolves to its exit code. */
 export function spawnRunner(
@@ -13,12 +13,12 @@ export function spawnRunner(
   options: OptionValues,
   ownFlags: Record<string, string | boolean>,
 ): Promise<number> {
-  const settings = settingsOf(options as Parameters<typeof settingsOf>[0], hostEnv);
+  const settings = readSettings(options as Parameters<typeof readSettings>[0], hostEnv);
   // The dashboard's terminals use the last file.
   const kubeconfigs = [settings.kubeconfigFiles.join(":"), ...contextFiles(settings), join(settings.stateDir, "admin.conf")];
   const flags = {
     ...ownFlags,
-    language: languageOf(options["language"], hostEnv.locale),
+    language: resolveLanguage(options["language"], hostEnv.locale),
     student: options["student"] ?? "",
     "state-dir": settings.stateDir,
     "cluster-name": settings.name,

@@ -4,7 +4,7 @@ export { type ControlBackend, type FaultBackend, healFaults, injectSimpleFault }
 export { ACTION_NAMES } from "./faults/action-names.ts";
 export type { Effect, InjectedFault } from "./faults/injected.ts";
 export { FaultLeases, type FaultLeasesDeps, type SavedFault } from "./faults/leases.ts";
-export { droppedPackets, lossEffect, portMatches, tableOf } from "./faults/network-rules.ts";
+export { droppedPackets, getTableName, lossEffect, portMatches } from "./faults/network-rules.ts";
 export { pinTarget } from "./faults/pin-target.ts";
 export { simpleFault } from "./faults/simple-fault.ts";
 export { streamHandler, unaryHandler } from "./grpc-errors.ts";

@@ -2,7 +2,7 @@ import type { Node } from "@flotilla/api";
 import { type Clock, errorMessage, type Logger, type Timer } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 import type { Link } from "./link.ts";
-import { diffPeers, hasFlotillaKubelet, type Peer, peerOf, peersOf } from "./peers.ts";
+import { buildPeers, diffPeers, getPeer, hasFlotillaKubelet, type Peer } from "./peers.ts";
 
 /** Delay before a failed sync is retried. */
 const RETRY_MS = 5_000;
@@ -69,14 +69,14 @@ export class Overlay {
   private async reconcile(): Promise<void> {
     const { nodes } = this.deps;
     const self = nodes.lister.get(this.config.nodeName);
-    const local = self && peerOf(self);
+    const local = self && getPeer(self);
     // The controller manager assigns the pod CIDR shortly after the node registers.
     if (!local) return;
     if (!this.link || local.pods !== this.local?.pods || local.host !== this.local.host) {
       this.deps.writeCniConfig(local.pods, hasFlotillaKubelet(self));
       await this.open(local);
     }
-    const after = peersOf(nodes.lister.list(), this.config.nodeName);
+    const after = buildPeers(nodes.lister.list(), this.config.nodeName);
     const { removed, added } = diffPeers(this.peers, after);
     if (removed.length + added.length === 0) return;
     const { device } = this.config;

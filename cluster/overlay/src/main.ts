@@ -10,10 +10,10 @@ import { Overlay } from "./app.ts";
 import { FrameCipher } from "./cipher.ts";
 import { cniConfig, writeCniConfig } from "./cni-config.ts";
 import { createEncryptedLink } from "./encrypted-link.ts";
-import { mtuOf, runIp } from "./host-network.ts";
+import { readMtu, runIp } from "./host-network.ts";
 import { createKernelLink } from "./kernel-link.ts";
 import { hasAddress, type LinkConfig } from "./link.ts";
-import { acceptScript, rulesOf } from "./rules.ts";
+import { acceptScript, buildRules } from "./rules.ts";
 import { createUserspaceLink } from "./userspace-link.ts";
 import { DEFAULT_PORT } from "./vxlan.ts";
 
@@ -66,14 +66,14 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
       return createUserspaceLink(config);
     });
   };
-  await runNft(rulesOf(flags.interface, flags["cluster-cidr"]));
+  await runNft(buildRules(flags.interface, flags["cluster-cidr"]));
   await run(["sh", "-c", acceptScript(flags["cluster-cidr"])]);
   const overlay = new Overlay(
     {
       ...deps,
       nodes: informers.informer(Nodes),
       ip: runIp,
-      mtuOf,
+      mtuOf: readMtu,
       writeCniConfig(pods, isFlotillaKubelet) {
         // Flotilla's hosts may lack the portmap plugin.
         if (!isFlotillaKubelet) writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, true));

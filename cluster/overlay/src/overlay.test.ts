@@ -6,7 +6,7 @@ import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { Overlay } from "./app.ts";
-import { peerOf } from "./peers.ts";
+import { getPeer } from "./peers.ts";
 import { decapsulate, destinationMac, encapsulate } from "./vxlan.ts";
 
 const node = (name: string, podCIDR: string | undefined, host: string): Node =>
@@ -18,9 +18,9 @@ const node = (name: string, podCIDR: string | undefined, host: string): Node =>
 
 test("a peer is derived entirely from its Node", () => {
   const peer = { pods: "10.244.2.0/24", gateway: "10.244.2.0", mac: "0a:58:0a:f4:02:00", host: "192.168.0.2" };
-  assert.deepEqual(peerOf(node("b", "10.244.2.0/24", "192.168.0.2")), peer);
-  assert.equal(peerOf(node("b", undefined, "192.168.0.2")), undefined);
-  assert.equal(peerOf(node("b", "fd00::/64", "192.168.0.2")), undefined);
+  assert.deepEqual(getPeer(node("b", "10.244.2.0/24", "192.168.0.2")), peer);
+  assert.equal(getPeer(node("b", undefined, "192.168.0.2")), undefined);
+  assert.equal(getPeer(node("b", "fd00::/64", "192.168.0.2")), undefined);
 });
 
 test("datagrams follow RFC 7348, and malformed ones are dropped", () => {

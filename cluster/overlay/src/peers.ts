@@ -1,5 +1,5 @@
 import type { Node } from "@flotilla/api";
-import { beforeFirst, familyOf, formatCidr, parseCidr } from "@flotilla/base";
+import { beforeFirst, formatCidr, getIpFamily, parseCidr } from "@flotilla/base";
 
 /** A tunnel endpoint of the overlay network: a host and its pods. */
 export interface Peer {
@@ -17,9 +17,9 @@ export interface Peer {
  * Derives a peer from a Node. Returns undefined if it has no addresses yet. Only IPv4 is supported. A host behind NAT reports its overlay
  * address as its InternalIP, with the kubelet flag --node-ip-in-pod-network.
  */
-export function peerOf({ spec, status }: Node): Peer | undefined {
-  const podCidr = (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).find((cidr) => familyOf(cidr) === "IPv4");
-  const host = status?.addresses?.find(({ type, address }) => type === "InternalIP" && familyOf(address) === "IPv4")?.address;
+export function getPeer({ spec, status }: Node): Peer | undefined {
+  const podCidr = (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).find((cidr) => getIpFamily(cidr) === "IPv4");
+  const host = status?.addresses?.find(({ type, address }) => type === "InternalIP" && getIpFamily(address) === "IPv4")?.address;
   const parsed = podCidr === undefined ? undefined : parseCidr(podCidr);
   if (!parsed || !host) return undefined;
   const pods = formatCidr(parsed);
@@ -31,10 +31,10 @@ export function peerOf({ spec, status }: Node): Peer | undefined {
 export const hasFlotillaKubelet = ({ status }: Node): boolean => status?.nodeInfo?.kubeletVersion?.includes("+flotilla.") === true;
 
 /** Returns a node's peers: all other nodes that have addresses, sorted by pod CIDR. */
-export const peersOf = (nodes: readonly Node[], self: string): Peer[] =>
+export const buildPeers = (nodes: readonly Node[], self: string): Peer[] =>
   nodes
     .filter(({ metadata }) => metadata.name !== self && !metadata.deletionTimestamp)
-    .flatMap((node) => peerOf(node) ?? [])
+    .flatMap((node) => getPeer(node) ?? [])
     .sort((a, b) => (a.pods < b.pods ? -1 : 1));
 
 /** The MAC address is 0a:58 followed by the IPv4 address, as for pods. */

@@ -1,5 +1,5 @@
 import { formatCidr, parseCidr } from "@flotilla/base";
-import { aliasRangeOf } from "@flotilla/forwarding";
+import { getAliasRange } from "@flotilla/forwarding";
 
 const TABLE = "flotilla-overlay";
 /** The interface through which Service traffic reaches kube-proxy's namespace. */
@@ -12,8 +12,8 @@ const SERVICE_LINK = "services0";
  * - Traffic that leaves the cluster is masqueraded, because only the cluster's hosts have routes to pods.
  * - The TCP MSS is clamped to the overlay's MTU.
  */
-export function rulesOf(device: string, podCidr: string): string {
-  const aliases = formatCidr(aliasRangeOf(parseCidr(podCidr)!));
+export function buildRules(device: string, podCidr: string): string {
+  const aliases = formatCidr(getAliasRange(parseCidr(podCidr)!));
   return `table ip ${TABLE} {
 }
 delete table ip ${TABLE}

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 
 import { join } from "node:path";
 import { type Clock, hasErrorCode, undefinedIfMissing } from "@flotilla/base";
 import { NO_LIMITS, openCgroups } from "@flotilla/linux/cgroups.ts";
-import { sliceOf } from "@flotilla/linux/systemd-slice.ts";
+import { getSliceName } from "@flotilla/linux/systemd-slice.ts";
 import { capture } from "@flotilla/process/command.ts";
-import { childrenOf, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { listChildren, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { terminateProcess } from "./supervised.ts";
 
 const ROOT = "/sys/fs/cgroup";
@@ -37,7 +37,7 @@ export function joinDaemons(parent: string, pid: number, root?: string): void {
     const move = (member: number) => {
       for (const dir of dirs) writeFileSync(join(dir, "cgroup.procs"), String(member));
       // A wrapper may have forked before it was moved.
-      childrenOf(member).forEach(move);
+      listChildren(member).forEach(move);
     };
     move(pid);
   } catch {
@@ -78,7 +78,7 @@ export async function removeCgroups(clock: Clock, parent: string, root = ROOT): 
   await Promise.all(cgroupProcesses(parent, root).map((id) => terminateProcess(clock, id, 0)));
   for (const dir of cgroupDirs(parent, root)) removeTree(dir);
   // With Docker's systemd cgroup driver the pods were in a slice, which stays active when it is empty. If it can't be stopped, it stays.
-  const slice = sliceOf(parent);
+  const slice = getSliceName(parent);
   if (cgroupDirs(slice, root).length > 0) await capture(["systemctl", "--no-ask-password", "stop", slice]).catch(undefinedIfMissing);
 }
 

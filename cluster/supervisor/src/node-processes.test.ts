@@ -4,7 +4,7 @@ import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { namespaceOf } from "@flotilla/process/proc.ts";
+import { readNamespaceId } from "@flotilla/process/proc.ts";
 import { eventually } from "@flotilla/testing";
 import { nodeProcesses } from "./node-processes.ts";
 
@@ -17,7 +17,7 @@ test("a pod's processes are found through its pause process, without the contain
   const pod = spawn("unshare", ["--net", "sh", "-c", `sleep 600 & exec ${pause} 600`], { detached: true, stdio: "ignore" });
   const hostProcess = spawn(pause, ["600"], { stdio: "ignore" });
   try {
-    await eventually("the pod has its own network", async () => namespaceOf(pod.pid!, "net") !== namespaceOf("self", "net"));
+    await eventually("the pod has its own network", async () => readNamespaceId(pod.pid!, "net") !== readNamespaceId("self", "net"));
     const found = await eventually("both processes", async () => {
       const pids = nodeProcesses(undefined, dir).map(({ pid }) => pid);
       return pids.length === 2 && pids;

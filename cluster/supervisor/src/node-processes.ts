@@ -1,4 +1,4 @@
-import { namespaceOf, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { type ProcessId, readNamespaceId, readStat } from "@flotilla/process/proc.ts";
 import { allPids, runsBinaryIn } from "./owner.ts";
 
 /**
@@ -11,9 +11,9 @@ import { allPids, runsBinaryIn } from "./owner.ts";
  * @param runtimeDir the runtime's --root-dir
  */
 export function nodeProcesses(network: string | undefined, runtimeDir: string): ProcessId[] {
-  const processes = allPids().map((pid) => ({ pid, network: namespaceOf(pid, "net") }));
+  const processes = allPids().map((pid) => ({ pid, network: readNamespaceId(pid, "net") }));
   // If a user runs that binary by hand, don't match (and then kill) all other processes on the host.
-  const notPods = [namespaceOf("self", "net"), namespaceOf(1, "net"), undefined];
+  const notPods = [readNamespaceId("self", "net"), readNamespaceId(1, "net"), undefined];
   const holders = processes.filter(({ pid, network }) => !notPods.includes(network) && runsBinaryIn(pid, runtimeDir));
   const networks = new Set(holders.map((holder) => holder.network));
   networks.add(network);

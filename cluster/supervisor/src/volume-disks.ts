@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { type Clock, type Logger, retry, unlessErrorCode } from "@flotilla/base";
-import { loopDeviceOf } from "@flotilla/linux/disk-image.ts";
+import { findLoopDevice } from "@flotilla/linux/disk-image.ts";
 import { discardUnsyncedWrites, loopDeviceAt } from "@flotilla/linux/loop-device.ts";
 import { run } from "@flotilla/process/command.ts";
 import { ownMountTable } from "@flotilla/process/mount-table.ts";
@@ -48,7 +48,7 @@ export class VolumeDisks {
     await unmountForRemoval(this.directory, log);
     for (const image of this.failedImages.splice(0)) {
       await retry(clock, RELEASE, async () => {
-        const device = await loopDeviceOf((command, args) => run([command, ...args]), image);
+        const device = await findLoopDevice((command, args) => run([command, ...args]), image);
         if (device) throw new Error(`${image} is still in use through ${device} after the power failure`);
       });
     }

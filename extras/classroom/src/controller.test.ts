@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ConfigMaps, Events, Secrets, Services, type StatefulSet, StatefulSets } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { dashboardToken, tokenOf } from "./links.ts";
+import { dashboardToken, getToken } from "./links.ts";
 import { clusterRenderer } from "./plan/template.ts";
 import { PROGRESS } from "./results/progress.ts";
 import { classroom, KEY, NAMESPACE, startWithClassroom, TEMPLATE } from "./testing/classroom.ts";
@@ -100,6 +100,6 @@ test("a new link version replaces the token and the pod of that student only", a
   await c.run(1000);
   const changed = [...tokens(), ...templates()].map((value, i) => value !== before[i]);
   assert.deepEqual(changed, [true, false, true, false]);
-  assert.equal(tokenOf(KEY, c.sets().get("math-ana")!), tokens()[0]);
+  assert.equal(getToken(KEY, c.sets().get("math-ana")!), tokens()[0]);
   c.stop.abort();
 });

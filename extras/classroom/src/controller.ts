@@ -1,6 +1,6 @@
 import {
   ConfigMaps,
-  controllerOf,
+  getControllerRef,
   ignoreNotFound,
   type KubeObject,
   type ResourceType,
@@ -102,7 +102,7 @@ async function applyPlan(context: ClassroomContext, classroom: Stored<Classroom>
  */
 function isPartOfCluster(object: KubeObject, { metadata }: Stored<Classroom>): boolean {
   const student = object.metadata.labels?.[STUDENT] ?? "";
-  return controllerOf(object)?.uid === metadata.uid && object.metadata.name === clusterName(metadata.name, student);
+  return getControllerRef(object)?.uid === metadata.uid && object.metadata.name === clusterName(metadata.name, student);
 }
 
 async function write({ client, namespace }: ClassroomContext, classroom: Stored<Classroom>, cluster: ClusterWrite): Promise<void> {

@@ -10,11 +10,11 @@ const hmac = (key: string, text: string): string => createHmac("sha256", key).up
 export const dashboardToken = (key: string, cluster: string, version = 0): string =>
   hmac(key, version === 0 ? cluster : `${cluster}/${version}`);
 
-export const tokenOf = (key: string, { metadata, spec }: Stored<StatefulSet>): string =>
+export const getToken = (key: string, { metadata, spec }: Stored<StatefulSet>): string =>
   dashboardToken(key, metadata.name, Number(spec?.template.metadata?.annotations?.[LINK_VERSION] ?? 0));
 
 /** The cookie that the dashboard sets for a token (`Access` in flotillad). */
-export const sessionOf = (token: string): string => hmac(token, "cookie");
+export const getSessionCookie = (token: string): string => hmac(token, "cookie");
 
 function isEqual(actual: string, expected: string): boolean {
   const actualBytes = Buffer.from(actual);
@@ -26,6 +26,6 @@ function isEqual(actual: string, expected: string): boolean {
 export function isAuthenticated({ url = "", headers }: Pick<IncomingMessage, "url" | "headers">, token: string): boolean {
   const query = new URLSearchParams(url.split("?")[1]);
   if (isEqual(query.get("token") ?? "", token)) return true;
-  const session = `flotilla=${sessionOf(token)}`;
+  const session = `flotilla=${getSessionCookie(token)}`;
   return (headers.cookie ?? "").split("; ").some((cookie) => isEqual(cookie, session));
 }

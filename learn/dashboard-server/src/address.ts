@@ -29,5 +29,5 @@ export function writeAddress(file: string, address: DashboardAddress): void {
  * Returns the dashboard's login URL.
  * @param origin the external origin, if it is behind a proxy
  */
-export const urlOf = ({ port, token }: DashboardAddress, origin?: string): string =>
+export const getLoginUrl = ({ port, token }: DashboardAddress, origin?: string): string =>
   `${origin ?? `http://127.0.0.1:${port}`}/?token=${token}`;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { EndpointSlice, Pod, Service } from "@flotilla/api";
-import { entriesOf, LiveTable } from "@flotilla/recording";
+import { LiveTable, listEntries } from "@flotilla/recording";
 import { takeCensus } from "./census.ts";
 import type { Sources } from "./collector.ts";
 import { pods } from "./objects/pods.ts";
@@ -33,7 +33,7 @@ function largeCluster() {
 
 test("beyond 1,000 pods, those on hollow nodes are only counted, and cause no events", () => {
   const { live, view } = largeCluster();
-  assert.equal([...entriesOf(live.table, "pod")].length, 1000);
+  assert.equal([...listEntries(live.table, "pod")].length, 1000);
   const unready = pod("web", 1100, "hollow-1", "False");
   view.set(unready, 1, false);
   assert.deepEqual(live.take(1), { at: 1, entries: { "unlisted/hollow-1": { ready: 199, waiting: 1 } }, events: [] });

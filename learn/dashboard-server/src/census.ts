@@ -1,4 +1,4 @@
-import { entriesOf, type Key, podHealth } from "@flotilla/recording";
+import { type Key, listEntries, podHealth } from "@flotilla/recording";
 import type { Census, NodeGroup } from "@flotilla/rpc/control";
 import type { Sources } from "./collector.ts";
 import type { UnlistedPod } from "./unlisted-pods.ts";
@@ -31,12 +31,12 @@ export function takeCensus({ live, nodes, unlisted }: Pick<Sources, "live" | "no
     if (group) group.pods++;
     if (health !== "ready" && health !== "completed") unreadyPods.add(`${owner ?? key}/${health}/${node === ""}`, key.slice("pod/".length));
   };
-  for (const [key, entry] of entriesOf(live.table, "pod"))
+  for (const [key, entry] of listEntries(live.table, "pod"))
     countPod(key, { node: entry.node, health: podHealth(entry), owner: entry.owner });
   for (const [key, pod] of unlisted.all) countPod(key, pod);
 
   const services = new Examples();
-  for (const [key, { hasSelector, endpoints, unlistedEndpoints }] of entriesOf(live.table, "service")) {
+  for (const [key, { hasSelector, endpoints, unlistedEndpoints }] of listEntries(live.table, "service")) {
     if (hasSelector && endpoints.length === 0 && !unlistedEndpoints) services.add(key, key.slice("service/".length));
   }
   return {

@@ -1,5 +1,5 @@
 import { beforeFirst } from "@flotilla/base";
-import { entriesOf, type Key, type LiveTable } from "@flotilla/recording";
+import { type Key, type LiveTable, listEntries } from "@flotilla/recording";
 
 /** A number of connections, or of connections per second, that kube-proxy has forwarded to one endpoint of a Service. */
 export interface EndpointCount {
@@ -36,6 +36,6 @@ export function setConnectionRates(live: LiveTable, rates: readonly EndpointCoun
     perSecond[address] = Math.round(((perSecond[address] ?? 0) + value) * 10) / 10;
     services.set(key, perSecond);
   }
-  for (const [key] of [...entriesOf(live.table, "connections")]) if (!services.has(key)) live.delete(key);
+  for (const [key] of [...listEntries(live.table, "connections")]) if (!services.has(key)) live.delete(key);
   for (const [key, perSecond] of services) live.set(key, { perSecond });
 }

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { WebSocket } from "ws";
-import { type DashboardAddress, newToken, readAddress, urlOf, writeAddress } from "./address.ts";
+import { type DashboardAddress, getLoginUrl, newToken, readAddress, writeAddress } from "./address.ts";
 import type { Collector, Sources } from "./collector.ts";
 import { lockRoutes } from "./drill-lock.ts";
 import { Authenticator } from "./http/auth.ts";
@@ -66,10 +66,10 @@ export class DashboardServer {
 
   /** Returns the login URL, with the permanent token or a single-use one. */
   url(once: boolean): string {
-    if (!once) return urlOf(this.address, this.externalUrl);
+    if (!once) return getLoginUrl(this.address, this.externalUrl);
     const token = newToken(this.deps.random);
     this.access.addTicket(token);
-    return urlOf({ ...this.address, token }, this.externalUrl);
+    return getLoginUrl({ ...this.address, token }, this.externalUrl);
   }
 
   /** Starts observing and serving. The cluster doesn't depend on the dashboard, so errors are only logged. */

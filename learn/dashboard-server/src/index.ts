@@ -12,6 +12,6 @@ export { type DashboardDeps, type DashboardOptions, DashboardServer } from "./da
 export { follow } from "./follow.ts";
 export { NotFoundError, type RouteHandler } from "./http/handler.ts";
 export { linesUntil } from "./log-lines.ts";
-export { assetsOf, sharedRoutes } from "./routes.ts";
+export { getAssetsDirectory, sharedRoutes } from "./routes.ts";
 export { Tail } from "./tail.ts";
 export { openTerminal } from "./terminal.ts";

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random, Timer } from "@flotilla/base";
-import { type ClusterEvent, entriesOf, LiveTable, Recording, type SegmentFiles } from "@flotilla/recording";
+import { type ClusterEvent, LiveTable, listEntries, Recording, type SegmentFiles } from "@flotilla/recording";
 import type { Collector, Sources } from "./collector.ts";
 import { type FrameListener, FrameStream, type ViewerSocket } from "./http/stream.ts";
 import { Poller } from "./poller.ts";
@@ -115,7 +115,7 @@ export class Observer {
     if (!frame) return;
     this.stream.send(frame);
     this.record(() => this.recording.add(frame));
-    const [cluster] = entriesOf(this.live.table, "cluster");
+    const [cluster] = listEntries(this.live.table, "cluster");
     // A cluster that is starting needs all the CPU itself.
     if (cluster?.[1].state === "running" && frame.events.some(({ type }) => DISRUPTIVE_EVENTS.has(type))) this.poller.boost();
   }

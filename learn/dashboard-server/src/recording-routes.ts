@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { type Excerpt, type LiveTable, type Recording, traceOf } from "@flotilla/recording";
+import { type Excerpt, findTrace, type LiveTable, type Recording } from "@flotilla/recording";
 import { HtmlPage, NotFoundError, type RouteHandler } from "./http/handler.ts";
 
 export interface RecordingRouteDeps {
@@ -35,7 +35,7 @@ export function recordingRoutes({ clock, live, recording, save, cluster }: Recor
     },
     "GET trace": async (query) => {
       const id = query.get("request") ?? "";
-      const trace = await traceOf(recording, id, clock.now());
+      const trace = await findTrace(recording, id, clock.now());
       if (!trace) throw new NotFoundError(`no request with the audit ID ${id} is recorded`);
       return trace;
     },

@@ -4,14 +4,14 @@ import { CommandError, run } from "@flotilla/process/command.ts";
 import type { Explanation } from "@flotilla/recording";
 import { cliWrapper, hostEnvironment } from "./cli-wrapper.ts";
 import type { RouteHandler } from "./http/handler.ts";
-import { kindOf } from "./kind-of.ts";
+import { formatKind } from "./kind-of.ts";
 
 /** Explains an object or diagnoses the cluster. It runs `flotilla why`, so that the dashboard and the CLI agree. */
 export function whyRoutes({ layout, install }: { layout: Layout; install: Install }): Record<"GET why", RouteHandler> {
   return {
     "GET why": async (query): Promise<Explanation[]> => {
       const [type, name, namespace] = ["type", "name", "namespace"].map((field) => query.get(field) ?? "") as [string, string, string];
-      const object = type && name ? [kindOf(type), name] : [];
+      const object = type && name ? [formatKind(type), name] : [];
       const args = ["why", "-o", "json", ...(namespace ? ["--namespace", namespace] : []), "--", ...object];
       try {
         return JSON.parse(await run([cliWrapper(layout, install), ...args], { env: hostEnvironment(layout, install) }));

@@ -3,7 +3,7 @@ import { computed, effect } from "@preact/signals";
 import { renderDashboard } from "./app.tsx";
 import { browser } from "./browser.ts";
 import { firstFrame } from "./in-browser/first-frame.ts";
-import { addressOf } from "./in-browser/scenario-address.ts";
+import { createScenarioAddress } from "./in-browser/scenario-address.ts";
 import { workerDeps } from "./in-browser/worker-deps.ts";
 import { LANGUAGES } from "./text/settings.ts";
 import { Windows } from "./windows/windows.tsx";
@@ -13,7 +13,7 @@ const STARTED_MS = 5000;
 
 // The build sets this link to the worker's bundle.
 const worker = new Worker(new URL(document.querySelector<HTMLLinkElement>("#cluster")!.href), { type: "module" });
-const { scenario, ...address } = addressOf(location, (to) => history.replaceState(null, "", to));
+const { scenario, ...address } = createScenarioAddress(location, (to) => history.replaceState(null, "", to));
 const query = new URLSearchParams(location.search);
 const isEmbedded = query.has("embed");
 const hasDrill = query.has("drill");

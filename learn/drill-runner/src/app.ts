@@ -5,7 +5,7 @@ import type { HostConfig } from "@flotilla/lab-runner";
 import type { BaseDeps, Component } from "@flotilla/process";
 import type { DrillEnvironment } from "./drill/environment.ts";
 import { type ProofOptions, prove, type TrialResult, trialText } from "./drill/proof.ts";
-import { DrillError, problemOf } from "./errors.ts";
+import { DrillError, describeProblem } from "./errors.ts";
 import { HostDrillEnvironment } from "./host/environment.ts";
 import { MESSAGES } from "./messages.ts";
 import { DrillServer } from "./server.ts";
@@ -46,7 +46,7 @@ export async function createDrillRunner(deps: DrillRunnerDeps, config: HostConfi
 /** Reads commands from stdin and writes updates to stdout, both as JSON lines, until EOF. */
 async function follow(env: DrillEnvironment, input: Readable, { print }: Terminal): Promise<number> {
   const notify = (update: DrillUpdate) => print(`${JSON.stringify(update)}\n`);
-  const notifyOf = (error: unknown) => notify(problemOf(error, env.lab.language));
+  const notifyOf = (error: unknown) => notify(describeProblem(error, env.lab.language));
   const server = new DrillServer(env, notify);
   const stdinClosed = new AbortController();
   const lines = createInterface({ input });

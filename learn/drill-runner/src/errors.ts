@@ -30,7 +30,7 @@ export class ConsentError extends DrillError {
   }
 }
 
-export const problemOf = (error: unknown, language: Language): DrillUpdate => ({
+export const describeProblem = (error: unknown, language: Language): DrillUpdate => ({
   problem: DrillError.messageOf(error, language),
   ...(error instanceof ConsentError && { needs: error.needs }),
 });

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { HOST_FLAGS, hostConfigOf } from "@flotilla/lab-runner";
+import { buildHostConfig, HOST_FLAGS } from "@flotilla/lab-runner";
 import { runMain } from "@flotilla/process";
 import { createDrillRunner, type RunnerCommand } from "./app.ts";
 
@@ -17,7 +17,7 @@ await runMain(
         input: process.stdin,
         exit: (code) => void process.stdout.write("", () => process.exit(code)),
       },
-      hostConfigOf(flags, dirname(fileURLToPath(import.meta.url)), process),
+      buildHostConfig(flags, dirname(fileURLToPath(import.meta.url)), process),
       JSON.parse(flags.command) as RunnerCommand,
     ),
 );

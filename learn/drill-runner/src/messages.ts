@@ -201,7 +201,7 @@ const ES: Messages = {
 export const MESSAGES: Record<Language, Messages> = { en: EN, es: ES };
 
 /** Returns a text in all languages. */
-export const localized = (text: (messages: Messages, language: Language) => string): Localized => ({
+export const localize = (text: (messages: Messages, language: Language) => string): Localized => ({
   en: text(EN, "en"),
   es: text(ES, "es"),
 });

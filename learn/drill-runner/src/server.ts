@@ -1,10 +1,10 @@
 import { Mutex, sleep } from "@flotilla/base";
 import type { DrillCommand, Drills, DrillUpdate, TopicRow } from "@flotilla/drills";
-import { LabError, resultsOf } from "@flotilla/lab-runner/core";
+import { buildResultsFile, LabError } from "@flotilla/lab-runner/core";
 import { dispatch, WORKING } from "./drill/commands.ts";
 import type { DrillEnvironment } from "./drill/environment.ts";
 import { DrillSession } from "./drill/session.ts";
-import { problemOf } from "./errors.ts";
+import { describeProblem } from "./errors.ts";
 
 const POLL_INTERVAL_MS = 500;
 /** The fields of a view that change with time alone. A UI advances them with its own clock. */
@@ -45,7 +45,7 @@ export class DrillServer {
         await this.perform(command);
         await this.publish();
       } catch (error) {
-        this.notify(problemOf(error, this.env.lab.language));
+        this.notify(describeProblem(error, this.env.lab.language));
       }
     });
   }
@@ -54,7 +54,7 @@ export class DrillServer {
     const { lab } = this.env;
     if (command.action === "student") return lab.rememberStudent(command.name);
     if (command.action === "results") {
-      const results = resultsOf(lab);
+      const results = buildResultsFile(lab);
       if (!results) throw new LabError((messages) => messages.noResults(lab.student));
       return this.notify({ results });
     }

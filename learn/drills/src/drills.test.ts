@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { KubeObject } from "@flotilla/api";
 import { type DrillFiles, readCatalog } from "./catalog.ts";
-import { advanceExam, deadlineOf, examViewOf, planExam } from "./exam.ts";
+import { advanceExam, buildExamView, getDeadline, planExam } from "./exam.ts";
 import { type Catalog, LEVELS } from "./format.ts";
-import { areCompatible, type Draw, drillOf, findDraw, pickCauses } from "./generate.ts";
-import { changedSince, deletedSince, inventoryOf, promotedSince, userObjectsOf } from "./inventory.ts";
-import { type DrillEntry, type DrillEvent, pointsOf, replayDrill } from "./journal.ts";
-import { viewOf } from "./present.ts";
+import { areCompatible, createDrill, type Draw, findDraw, pickCauses } from "./generate.ts";
+import { buildInventory, changedSince, deletedSince, findUserObjects, promotedSince } from "./inventory.ts";
+import { computePoints, type DrillEntry, type DrillEvent, replayDrill } from "./journal.ts";
+import { buildDrillView } from "./present.ts";
 import { fillScript } from "./variables.ts";
 
 const file = (kind: string, name: string, spec: object) =>
@@ -54,7 +54,7 @@ const CATALOG = catalogOf(30);
 const NODES = { controlPlanes: ["cp1"], workers: ["worker1", "worker2"] };
 const PLAYGROUND = { controlPlanes: 3, workers: 2, realNodes: false, nodeDisks: false };
 const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
-const generate = (draw: Draw, catalog = CATALOG) => drillOf(catalog, draw, pickCauses(catalog, draw), NODES);
+const generate = (draw: Draw, catalog = CATALOG) => createDrill(catalog, draw, pickCauses(catalog, draw), NODES);
 const namesOf = (items: readonly { name: string }[]) => items.map(({ name }) => name);
 
 describe("the format", () => {
@@ -172,7 +172,7 @@ describe("scoring", () => {
     test(`${title}: ${points} points`, () => {
       const attempt = replayDrill(journalOf(["a", "b"], ...events));
       assert.equal(attempt.progress.state === "finished" ? attempt.progress.outcome : attempt.progress.state, outcome);
-      assert.equal(pointsOf(attempt), points);
+      assert.equal(computePoints(attempt), points);
     });
   }
 });
@@ -183,15 +183,19 @@ describe("the view", () => {
   const record = { drill, isChosen: false, lastCheck: [], actions: [], exam: undefined };
 
   test("says nothing about the cause of a broken cluster, except in hints that were bought", () => {
-    assert.ok(!JSON.stringify(viewOf({ ...record, entries: journalOf([name]) }, "en", 0)).includes(name));
-    const { hints, hasMoreHints } = viewOf({ ...record, entries: journalOf([name], { type: "hinted", sinceMs: 0, cause: name }) }, "en", 0);
+    assert.ok(!JSON.stringify(buildDrillView({ ...record, entries: journalOf([name]) }, "en", 0)).includes(name));
+    const { hints, hasMoreHints } = buildDrillView(
+      { ...record, entries: journalOf([name], { type: "hinted", sinceMs: 0, cause: name }) },
+      "en",
+      0,
+    );
     assert.deepEqual({ hints, hasMoreHints }, { hints: [`First of ${name}`], hasMoreHints: true });
   });
 
   test("the debrief explains the library's functions that a script calls", () => {
     const library =
       "# Functions.\n\n# Repairs it.\nrepair() { :; }\n\n# break NAME: breaks it.\nbreak() { :; }\n\n# Unused.\nrep() { :; }\n";
-    const view = viewOf({ ...record, drill: { ...drill, library }, entries: journalOf([name], { type: "gave-up" }) }, "en", 0);
+    const view = buildDrillView({ ...record, drill: { ...drill, library }, entries: journalOf([name], { type: "gave-up" }) }, "en", 0);
     assert.ok(view.state === "finished");
     assert.equal(view.debrief.causes[0]?.solution, "# repair: Repairs it.\nrepair");
     assert.match(view.debrief.causes[0]?.break ?? "", /^# break NAME: breaks it.\nbreak c\d+ .-web$/);
@@ -200,7 +204,7 @@ describe("the view", () => {
   test("the debrief has the learner's actions in order, without those of grading", () => {
     const entries = journalOf([name], { type: "checked", sinceMs: 50_000, failed: "restart" }, { type: "gave-up" });
     const actions = [10_000, 55_000, 70_000].map((atMs) => ({ atMs, text: `at ${atMs}` }));
-    const view = viewOf({ ...record, entries, actions }, "en", 0);
+    const view = buildDrillView({ ...record, entries, actions }, "en", 0);
     assert.ok(view.state === "finished");
     assert.deepEqual(
       view.debrief.actions.map(({ text }) => text),
@@ -221,16 +225,16 @@ describe("an exam", () => {
     assert.ok(first);
     const second = advanceExam(first, replayDrill(journalOf(["a"], PASS, { type: "answered", causes: ["a"] })), 99 * MINUTE_MS);
     const open = journalOf(["b"]);
-    assert.equal(deadlineOf(second, replayDrill(open)), 58 * MINUTE_MS);
-    assert.equal(examViewOf(second, replayDrill(open), MINUTE_MS).result, undefined);
+    assert.equal(getDeadline(second, replayDrill(open)), 58 * MINUTE_MS);
+    assert.equal(buildExamView(second, replayDrill(open), MINUTE_MS).result, undefined);
     const late = replayDrill([...open, { type: "timed-out", atMs: 58 * MINUTE_MS }]);
-    assert.deepEqual(examViewOf(second, late, 99 * MINUTE_MS).result, { percent: 20, passed: false });
+    assert.deepEqual(buildExamView(second, late, 99 * MINUTE_MS).result, { percent: 20, passed: false });
   });
 });
 
 describe("inventories", () => {
   const object = (name: string, namespace: string, rest: object = {}): KubeObject => ({ metadata: { name, namespace }, ...rest });
-  const of = (lists: Record<string, KubeObject[]>) => inventoryOf(new Map(Object.entries(lists)));
+  const of = (lists: Record<string, KubeObject[]>) => buildInventory(new Map(Object.entries(lists)));
   const binding = (kind: string, name: string) =>
     object("b", "shop", { roleRef: { kind, name }, subjects: [{ kind: "User", name: "dana" }] });
   const role = (verbs: string[]) => object("reader", "shop", { rules: [{ verbs, resources: ["pods"] }] });
@@ -269,6 +273,6 @@ describe("inventories", () => {
       object("env", "kube-prometheus"),
       object("mine", "default"),
     ];
-    assert.deepEqual(userObjectsOf(of({ configmaps })), ["configmaps/env -n kube-prometheus", "configmaps/mine -n default"]);
+    assert.deepEqual(findUserObjects(of({ configmaps })), ["configmaps/env -n kube-prometheus", "configmaps/mine -n default"]);
   });
 });

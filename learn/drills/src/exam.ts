@@ -1,7 +1,7 @@
 // An exam is a series of drills with one time limit and without hints. Its clock only runs while a drill is open.
 import type { Catalog, Cause, Level, Needs } from "./format.ts";
 import { type Draw, findDraw, fits, pickCauses } from "./generate.ts";
-import { type Attempt, elapsedOf, pointsOf } from "./journal.ts";
+import { type Attempt, computeElapsed, computePoints } from "./journal.ts";
 import type { Topic } from "./topics.ts";
 import type { ExamView } from "./view.ts";
 
@@ -33,19 +33,19 @@ export function planExam(catalog: Catalog, seed: number, topic: Topic | undefine
 /** Returns the exam with the current drill among those that are done. */
 export const advanceExam = (exam: Exam, current: Attempt, nowMs: number): Exam => ({
   ...exam,
-  done: [...exam.done, { points: pointsOf(current), elapsedMs: elapsedOf(current, nowMs) }],
+  done: [...exam.done, { points: computePoints(current), elapsedMs: computeElapsed(current, nowMs) }],
 });
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
 /** Returns the time at which the current drill times out. */
-export const deadlineOf = ({ done }: Exam, { started }: Attempt): number =>
+export const getDeadline = ({ done }: Exam, { started }: Attempt): number =>
   started.atMs + LIMIT_MS - sum(done.map(({ elapsedMs }) => elapsedMs));
 
-export function examViewOf(exam: Exam, current: Attempt, nowMs: number): ExamView {
+export function buildExamView(exam: Exam, current: Attempt, nowMs: number): ExamView {
   const isFinished = current.progress.state === "finished";
   const points = (isFinished ? advanceExam(exam, current, nowMs) : exam).done.map((drill) => drill.points);
-  const remainingMs = Math.max(0, deadlineOf(exam, current) - current.started.atMs - elapsedOf(current, nowMs));
+  const remainingMs = Math.max(0, getDeadline(exam, current) - current.started.atMs - computeElapsed(current, nowMs));
   const count = exam.draws.length;
   const percent = Math.round(sum(points) / count);
   const isOver = isFinished && (points.length === count || remainingMs === 0);

@@ -13,7 +13,7 @@ import {
   type Variables,
 } from "./format.ts";
 import type { Topic } from "./topics.ts";
-import { clusterVariables, drawVariables, type NodeNames, randomFor, shuffled } from "./variables.ts";
+import { clusterVariables, drawVariables, type NodeNames, randomFor, shuffle } from "./variables.ts";
 
 /** What identifies a drill. */
 export interface Draw {
@@ -57,7 +57,7 @@ export function areCompatible(a: Cause, b: Cause): boolean {
 /** Picks one cause at the level, or at the nearest that the topic has, and adds compatible ones that aren't harder. Empty if there are none. */
 export function pickCauses({ causes }: Catalog, { seed, level, topic }: Draw): Cause[] {
   const inTopic = causes.filter((cause) => topic === undefined || cause.topic === topic);
-  const candidates = shuffled(seed, `causes at level ${level}`, inTopic, nameOf);
+  const candidates = shuffle(seed, `causes at level ${level}`, inTopic, nameOf);
   const distance = (cause: Cause) => Math.abs(cause.level - level);
   const picked = candidates.toSorted((a, b) => distance(a) - distance(b)).slice(0, 1);
   const count = randomItem(randomFor(seed, "count"), CAUSE_COUNTS[level]);
@@ -68,7 +68,7 @@ export function pickCauses({ causes }: Catalog, { seed, level, topic }: Draw): C
 }
 
 /** Returns the smallest cluster that has room for all of these causes. */
-export const needsOf = (causes: readonly Cause[]): Needs => ({
+export const computeNeeds = (causes: readonly Cause[]): Needs => ({
   controlPlanes: Math.max(...causes.map(({ needs }) => needs.controlPlanes)),
   workers: Math.max(...causes.map(({ needs }) => needs.workers)),
   realNodes: causes.some(({ needs }) => needs.realNodes),
@@ -98,7 +98,7 @@ export function findDraw(catalog: Catalog, from: Draw, isAcceptable: (cause: Cau
 }
 
 /** Draws the names, values, tickets and choices of a drill with these causes. */
-export function drillOf(catalog: Catalog, draw: Draw, causes: readonly Cause[], nodes: NodeNames): Drill {
+export function createDrill(catalog: Catalog, draw: Draw, causes: readonly Cause[], nodes: NodeNames): Drill {
   const { seed } = draw;
   const variables: Variables = { ...clusterVariables(seed, nodes), ...drawVariables(seed, catalog.application) };
   const bindSymptom = (name: string) => {
@@ -114,7 +114,7 @@ export function drillOf(catalog: Catalog, draw: Draw, causes: readonly Cause[], 
     namespace: String(variables["namespace"]),
     library: catalog.library,
     application: { ...catalog.application, variables },
-    symptoms: shuffled(seed, "symptoms", symptoms, String).map(bindSymptom),
+    symptoms: shuffle(seed, "symptoms", symptoms, String).map(bindSymptom),
     causes: causes.toSorted((a, b) => LAYERS.indexOf(a.layer) - LAYERS.indexOf(b.layer)).map(bindCause),
     choices: choicesFor(catalog, seed, causes).map(bindCause),
   };
@@ -125,6 +125,6 @@ function choicesFor(catalog: Catalog, seed: number, causes: readonly Cause[]): C
   const shares = (field: "symptom" | "topic", other: Cause) => Number(causes.some((cause) => cause[field] === other[field]));
   const plausibility = (other: Cause) => 2 * shares("symptom", other) + shares("topic", other);
   const others = catalog.causes.filter((other) => !causes.includes(other));
-  const distractors = shuffled(seed, "distractors", others, nameOf).sort((a, b) => plausibility(b) - plausibility(a));
-  return shuffled(seed, "choices", [...causes, ...distractors].slice(0, CHOICE_COUNT), nameOf);
+  const distractors = shuffle(seed, "distractors", others, nameOf).sort((a, b) => plausibility(b) - plausibility(a));
+  return shuffle(seed, "choices", [...causes, ...distractors].slice(0, CHOICE_COUNT), nameOf);
 }

@@ -71,7 +71,7 @@ const keyOf = (resource: string, name = "", namespace = ""): string => `${resour
 const namespaceIn = (key: string): string | undefined => / -n (\S+)$/.exec(key)?.[1];
 
 /** @param lists the objects of each resource in INVENTORIED, by its plural name */
-export function inventoryOf(lists: ReadonlyMap<string, readonly KubeObject[]>): Inventory {
+export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>): Inventory {
   const objects = new Map<string, KubeObject>();
   for (const [resource, items] of lists) {
     for (const object of items) {
@@ -114,7 +114,7 @@ function administratorsOf({ metadata, roleRef, subjects = [] }: ClusterRoleBindi
 }
 
 /** Returns objects that the cluster's user has created. It misses some, so it must never decide what may be discarded. */
-export function userObjectsOf({ objects }: Inventory): string[] {
+export function findUserObjects({ objects }: Inventory): string[] {
   return Object.keys(objects).filter((key) => {
     const namespace = namespaceIn(key);
     return namespace !== undefined && !SYSTEM_NAMESPACES.includes(namespace) && !BUILT_IN.test(key);

@@ -86,7 +86,7 @@ function apply(attempt: Attempt, entry: DrillEntry): Attempt {
  * Returns the score from 0 to 100, or the best that is still possible if the attempt isn't finished. Each wrong cause cancels a right one,
  * so naming all choices earns nothing.
  */
-export function pointsOf({ started, progress, hinted, rejections }: Attempt): number {
+export function computePoints({ started, progress, hinted, rejections }: Attempt): number {
   const penalty = hinted.length * POINTS.hint + rejections * POINTS.rejection;
   if (progress.state !== "finished") return Math.max(0, POINTS.repair + POINTS.diagnosis - penalty);
   if (!progress.wasRepaired) return 0;
@@ -96,5 +96,5 @@ export function pointsOf({ started, progress, hinted, rejections }: Attempt): nu
   return Math.max(0, POINTS.repair + diagnosis - penalty);
 }
 
-export const elapsedOf = ({ started, progress }: Attempt, nowMs: number): number =>
+export const computeElapsed = ({ started, progress }: Attempt, nowMs: number): number =>
   (progress.state === "finished" ? progress.atMs : nowMs) - started.atMs;

@@ -1,9 +1,9 @@
 // Decides what the learner sees of a drill. Nothing about its causes is in the view until they have paid for a hint, repaired it or finished.
 import type { Language } from "@flotilla/labs";
-import { type Exam, examViewOf } from "./exam.ts";
+import { buildExamView, type Exam } from "./exam.ts";
 import type { Catalog, Cause, Localized, Needs, Stage } from "./format.ts";
 import { type Bound, type Drill, fits } from "./generate.ts";
-import { type Attempt, type DrillEntry, elapsedOf, pointsOf, replayDrill } from "./journal.ts";
+import { type Attempt, computeElapsed, computePoints, type DrillEntry, replayDrill } from "./journal.ts";
 import { TOPICS } from "./topics.ts";
 import { fillScript, fillText } from "./variables.ts";
 import type { Action, Debrief, DrillView, TopicRow } from "./view.ts";
@@ -27,7 +27,7 @@ export interface DrillRecord {
   exam: Exam | undefined;
 }
 
-export function viewOf(record: DrillRecord, language: Language, nowMs: number): DrillView {
+export function buildDrillView(record: DrillRecord, language: Language, nowMs: number): DrillView {
   const { drill, lastCheck, exam } = record;
   const attempt = replayDrill(record.entries);
   const { progress, hinted } = attempt;
@@ -35,13 +35,13 @@ export function viewOf(record: DrillRecord, language: Language, nowMs: number): 
     seed: drill.seed,
     level: drill.level,
     ...(drill.topic && { topic: drill.topic }),
-    ...(exam ? { exam: examViewOf(exam, attempt, nowMs) } : { command: commandOf(record) }),
+    ...(exam ? { exam: buildExamView(exam, attempt, nowMs) } : { command: commandOf(record) }),
     namespace: drill.namespace,
     ticket: drill.symptoms.map(({ ticket, variables }) => fillText(ticket[language], variables)),
     application: fillText(drill.application.description[language], drill.application.variables),
     startedMs: attempt.started.atMs,
-    elapsedMs: elapsedOf(attempt, nowMs),
-    points: pointsOf(attempt),
+    elapsedMs: computeElapsed(attempt, nowMs),
+    points: computePoints(attempt),
     hints: hinted.flatMap((name, i) => hintOf(drill, name, countOf(name, hinted.slice(0, i)), language)),
     hasMoreHints: !exam && progress.state === "broken" && causesWithHints(drill, attempt).length > 0,
     ...(lastCheck.length > 0 && { lastCheck: lastCheck.map((result) => ({ ...result, text: result.text[language] })) }),
@@ -107,7 +107,7 @@ function actionOf(entry: DrillEntry): Action[] {
 }
 
 /** Returns the topics that have causes, with the learner's progress. */
-export function topicRowsOf(catalog: Catalog, cluster: Needs, attempts: readonly Attempt[], language: Language): TopicRow[] {
+export function buildTopicRows(catalog: Catalog, cluster: Needs, attempts: readonly Attempt[], language: Language): TopicRow[] {
   const isSolved = ({ progress }: Attempt) => progress.state === "finished" && progress.outcome === "solved";
   const solved = new Set(attempts.filter(isSolved).flatMap(({ started }) => started.causes));
   const rows = Object.entries(TOPICS).map(([name, title]) => {

@@ -26,14 +26,14 @@ const PLACEHOLDER = /\{\{(\w+)\}\}/g;
 export const randomFor = (seed: number, ...decision: string[]): Random => seededRandom(hash(JSON.stringify([seed, ...decision])));
 
 /** Shuffles by rendezvous hashing: the order of two items doesn't depend on which others exist. */
-export function shuffled<T>(seed: number, decision: string, items: readonly T[], nameOf: (item: T) => string): T[] {
+export function shuffle<T>(seed: number, decision: string, items: readonly T[], nameOf: (item: T) => string): T[] {
   const ranked = items.map((item) => ({ item, rank: randomFor(seed, decision, nameOf(item)).next() }));
   return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
 }
 
 export function clusterVariables(seed: number, nodes: NodeNames): Record<(typeof CLUSTER_VARIABLES)[number], string | number> {
-  const [worker = "", otherWorker = worker] = shuffled(seed, "node", nodes.workers, String);
-  const [controlPlane = "", otherControlPlane = controlPlane] = shuffled(seed, "node", nodes.controlPlanes, String);
+  const [worker = "", otherWorker = worker] = shuffle(seed, "node", nodes.workers, String);
+  const [controlPlane = "", otherControlPlane = controlPlane] = shuffle(seed, "node", nodes.controlPlanes, String);
   return {
     seed,
     worker,

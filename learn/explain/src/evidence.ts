@@ -1,19 +1,21 @@
 import { type Condition, type Event, findCondition, type KubeObject } from "@flotilla/api";
 import type { Evidence } from "./rule.ts";
-import { eventTimeMs, refOf } from "./snapshot.ts";
+import { eventTimeMs, formatRef } from "./snapshot.ts";
 
 type WithConditions = KubeObject & { status?: { conditions?: readonly Condition[] } };
 
 /** Returns a condition of the object as evidence, or nothing if it doesn't have it. */
-export function conditionOf(object: KubeObject, type: string): Evidence[] {
+export function citeCondition(object: KubeObject, type: string): Evidence[] {
   const condition = findCondition((object as WithConditions).status?.conditions, type);
   if (!condition) return [];
   const { status, reason, message, lastTransitionTime } = condition;
   const text = [status, reason, message].filter(Boolean).join(", ");
-  return [{ kind: "condition", of: refOf(object), name: type, text, ...(lastTransitionTime && { atMs: Date.parse(lastTransitionTime) }) }];
+  return [
+    { kind: "condition", of: formatRef(object), name: type, text, ...(lastTransitionTime && { atMs: Date.parse(lastTransitionTime) }) },
+  ];
 }
 
-export const eventOf = (event: Event): Evidence => ({
+export const citeEvent = (event: Event): Evidence => ({
   kind: "event",
   of: `${event.involvedObject.kind?.toLowerCase()}/${event.involvedObject.name}`,
   name: event.reason ?? "",
@@ -22,9 +24,9 @@ export const eventOf = (event: Event): Evidence => ({
 });
 
 /** @param value a string, or any value to render as JSON */
-export const fieldOf = (object: KubeObject, path: string, value: unknown): Evidence => ({
+export const citeField = (object: KubeObject, path: string, value: unknown): Evidence => ({
   kind: "field",
-  of: refOf(object),
+  of: formatRef(object),
   name: path,
   text: typeof value === "string" ? value : JSON.stringify(value),
 });

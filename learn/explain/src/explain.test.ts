@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { explain, explainCluster } from "./explain.ts";
 import { ClusterSnapshot } from "./snapshot.ts";
-import { check, lines, NOW_MS, snapshotOf } from "./testing/snapshots.ts";
+import { check, lines, NOW_MS, parseSnapshot } from "./testing/snapshots.ts";
 
 const NODE = (name: string, more = "") => `
 kind: Node
@@ -311,14 +311,14 @@ kind: Pod
 metadata: {name: ${name}}
 spec: {nodeName: worker1, containers: [{name: a}]}
 status: {phase: Running}`;
-  const found = explainCluster(snapshotOf([pod("a"), pod("b"), UNREACHABLE_NODE].join("\n---")));
+  const found = explainCluster(parseSnapshot([pod("a"), pod("b"), UNREACHABLE_NODE].join("\n---")));
   assert.deepEqual(lines(found), [
     "node/worker1 problem: Its kubelet has stopped reporting. The node may be down, paused or partitioned, or only the kubelet may have exited.",
   ]);
 });
 
 test("every finding has its sentence in both languages, and each piece of evidence names its source", () => {
-  for (const explanation of explainCluster(snapshotOf(UNREACHABLE_NODE))) {
+  for (const explanation of explainCluster(parseSnapshot(UNREACHABLE_NODE))) {
     assert.notEqual(explanation.text.en, explanation.text.es);
     assert.deepEqual(explanation.evidence[0], {
       kind: "condition",

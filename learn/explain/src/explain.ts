@@ -1,4 +1,4 @@
-import { controllerOf, type KubeObject } from "@flotilla/api";
+import { getControllerRef, type KubeObject } from "@flotilla/api";
 import type { Evidence, Finding } from "./rule.ts";
 import { RULES, SUBJECTS } from "./rules/index.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
@@ -52,10 +52,10 @@ class Session {
   }
 
   private add(about: KubeObject, finding: Finding): void {
-    const owner = controllerOf(about)?.uid;
+    const owner = getControllerRef(about)?.uid;
     const same = this.found.find(
       (other) =>
-        owner !== undefined && controllerOf(other.about)?.uid === owner && other.about !== about && other.text.en === finding.text.en,
+        owner !== undefined && getControllerRef(other.about)?.uid === owner && other.about !== about && other.text.en === finding.text.en,
     );
     if (same) {
       same.similarCount++;

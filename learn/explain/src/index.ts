@@ -4,5 +4,5 @@ export type { Evidence, Finding, Language, Rule, Severity, Text } from "./rule.t
 export { NEEDED } from "./rules/index.ts";
 export { missingKinds } from "./rules/missing-objects.ts";
 export { similarName } from "./similar.ts";
-export { ClusterSnapshot, refOf } from "./snapshot.ts";
+export { ClusterSnapshot, formatRef } from "./snapshot.ts";
 export { type PodSocket, PodSockets } from "./sockets.ts";

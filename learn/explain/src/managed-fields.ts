@@ -13,7 +13,7 @@ export interface Writer {
 }
 
 /** Returns an object's field managers, most recent first. */
-export function writersOf({ metadata }: KubeObject): Writer[] {
+export function listWriters({ metadata }: KubeObject): Writer[] {
   return (metadata.managedFields ?? [])
     .map(({ manager = "", operation = "", time = "", subresource, fieldsV1 }) => {
       const fields: string[] = [];

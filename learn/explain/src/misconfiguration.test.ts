@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { KubeObject } from "@flotilla/api";
 import { explain } from "./explain.ts";
 import { similarName } from "./similar.ts";
-import { check, lines, snapshotOf } from "./testing/snapshots.ts";
+import { check, lines, parseSnapshot } from "./testing/snapshots.ts";
 
 const SERVICE_WITH_POD = (sockets: string, port = "{port: 80, targetPort: 80}") => `
 kind: Service
@@ -78,7 +78,7 @@ metadata: {name: settings}`,
 
 test("an event is omitted if a condition has the same message", () => {
   const message = "0/1 nodes are available";
-  const snapshot = snapshotOf(`
+  const snapshot = parseSnapshot(`
 kind: Pod
 metadata: {name: web}
 spec: {containers: [{name: web}]}

@@ -11,7 +11,7 @@ import {
   type ResourceList,
   subtractQuantity,
 } from "@flotilla/api";
-import { fieldOf, names } from "./evidence.ts";
+import { citeField, names } from "./evidence.ts";
 import type { Evidence, Finding, Severity, Text } from "./rule.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 
@@ -31,21 +31,25 @@ const ZERO = parseQuantity("0");
  * Checks cordons, taints, node affinity and resources. The scheduler runs more filters than these, so a node that passes them isn't
  * necessarily feasible.
  */
-export function fitFailureOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
+export function findFitFailure(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
   const { tolerations } = pod.spec;
   const taint = findUntoleratedTaint(node.spec?.taints, tolerations, ["NoSchedule", "NoExecute"]);
   if (node.spec?.unschedulable && taint?.key === "node.kubernetes.io/unschedulable") {
-    return { node, reason: { en: "Cordoned", es: "Acordonados (cordon)" }, evidence: fieldOf(node, "spec.unschedulable", true) };
+    return { node, reason: { en: "Cordoned", es: "Acordonados (cordon)" }, evidence: citeField(node, "spec.unschedulable", true) };
   }
   if (taint) {
     const text = `${taint.key}${taint.value ? `=${taint.value}` : ""}:${taint.effect}`;
     const reason = { en: `Untolerated taint ${text}`, es: `Con el taint ${text}, que no tolera` };
-    return { node, reason, evidence: fieldOf(node, "spec.taints", text) };
+    return { node, reason, evidence: citeField(node, "spec.taints", text) };
   }
   if (!matchesNodeAffinity(pod.spec, node)) {
     const requested = pod.spec.nodeSelector ?? pod.spec.affinity?.nodeAffinity;
     const reason = { en: "Missing the required labels", es: "Sin las etiquetas requeridas" };
-    return { node, reason, evidence: fieldOf(pod, pod.spec.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity", requested) };
+    return {
+      node,
+      reason,
+      evidence: citeField(pod, pod.spec.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity", requested),
+    };
   }
   return shortageOf(pod, node, snapshot);
 }
@@ -64,7 +68,7 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure
       node,
       reason: { en: `Insufficient ${name} (it requests ${requested})`, es: `Sin ${name} suficiente (solicita ${requested})` },
       detail: { en: ` (${left} left)`, es: ` (quedan ${left})` },
-      evidence: fieldOf(pod, `spec.containers[*].resources.requests.${name}`, requested),
+      evidence: citeField(pod, `spec.containers[*].resources.requests.${name}`, requested),
     };
   }
   return undefined;

@@ -1,7 +1,7 @@
 import { type Event, Events, type KubeObject, type Pod, Pods, type ResourceType } from "@flotilla/api";
 
 /** Names an object as kubectl does: "pod/web-1". */
-export const refOf = ({ kind, metadata }: KubeObject): string => `${kind?.toLowerCase()}/${metadata.name}`;
+export const formatRef = ({ kind, metadata }: KubeObject): string => `${kind?.toLowerCase()}/${metadata.name}`;
 
 const keyOf = (kind: string | undefined, namespace: string | undefined, name: string | undefined): string =>
   `${kind}/${namespace ?? ""}/${name}`;

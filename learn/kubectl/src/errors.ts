@@ -33,7 +33,7 @@ export class AggregateCommandError extends Error {
   readonly errors: readonly unknown[];
 
   constructor(errors: readonly unknown[]) {
-    super(errors.length === 1 ? messageOf(errors[0]) : `[${[...new Set(errors.map(messageOf))].join(", ")}]`);
+    super(errors.length === 1 ? formatError(errors[0]) : `[${[...new Set(errors.map(formatError))].join(", ")}]`);
     this.errors = errors;
   }
 }
@@ -49,7 +49,7 @@ export class ConnectionError extends Error {
   }
 }
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const formatError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Throws the collected errors, if any: a single one as it is, several as an aggregate. */
 export function throwAll(errors: readonly unknown[]): void {
@@ -75,7 +75,7 @@ export function report(thrown: unknown): { text: string; code: number } {
   if (error instanceof PlainError) return { text: withNewline(error.message), code: error.code };
   const standard = standardText(error);
   if (standard !== undefined) return { text: withNewline(standard), code: 1 };
-  const message = messageOf(error);
+  const message = formatError(error);
   return {
     text: withNewline(message.startsWith("error: ") ? message : `error: ${message}`),
     code: error instanceof CommandError ? error.code : 1,
@@ -84,7 +84,7 @@ export function report(thrown: unknown): { text: string; code: number } {
 
 const withNewline = (text: string): string => (text === "" || text.endsWith("\n") ? text : `${text}\n`);
 
-const lineOf = (error: unknown): string => standardText(error) ?? messageOf(error);
+const lineOf = (error: unknown): string => standardText(error) ?? formatError(error);
 
 function standardText(error: unknown): string | undefined {
   if (error instanceof ApiError) {

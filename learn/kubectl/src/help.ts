@@ -18,7 +18,7 @@ const namesOf = (commands: readonly Command[]): string => {
   return commands.map(({ name, summary }) => `  ${name.padEnd(width)}${summary}\n`).join("");
 };
 
-export function helpOf(path: string, { summary, usage, examples = [], flags, subcommands = [] }: Command): string {
+export function formatHelp(path: string, { summary, usage, examples = [], flags, subcommands = [] }: Command): string {
   const parts = [
     `${summary}\n`,
     ...(examples.length === 0 ? [] : [`Examples:\n${examples.map(([line, does]) => `  # ${does}\n  ${line}\n`).join("\n")}`]),

@@ -6,11 +6,11 @@ import { AggregateCommandError, CommandError, printedBefore, report } from "./er
 import type { Flags, Values } from "./flags/flag.ts";
 import { GLOBAL_FLAGS, HELP } from "./flags/global.ts";
 import { type Parsed, parseFlags } from "./flags/parse.ts";
-import { globalOptions, helpOf, overview } from "./help.ts";
+import { formatHelp, globalOptions, overview } from "./help.ts";
 import { discover, type Kind, Kinds } from "./server/kinds.ts";
 import { readKubeconfig, resolveContext } from "./server/kubeconfig.ts";
 import { Server } from "./server/server.ts";
-import { headersOf, timeoutOf } from "./server/settings.ts";
+import { buildHeaders, parseTimeout } from "./server/settings.ts";
 import { suggestions } from "./suggest.ts";
 
 const KINDS = "kinds of ";
@@ -40,7 +40,7 @@ async function run(args: readonly string[], env: Environment): Promise<void> {
   // A command may have a flag of its own with the name of a global one, such as `create rolebinding --user`.
   const flags = { ...GLOBAL_FLAGS, help: HELP, ...command.flags };
   const parsed = parse(flags, rest, path);
-  const help = () => helpOf(path, command);
+  const help = () => formatHelp(path, command);
   if (parsed.values["help"]) return env.print(help());
   if (!command.run) return withoutSubcommand(parsed, path, help(), env);
   for (const warning of parsed.warnings) env.printErr(warning);
@@ -122,8 +122,8 @@ async function callOf({ values, given, args, dash }: Parsed, command: Command, p
   const context = resolveContext(await readKubeconfig(env, global.kubeconfig || env.kubeconfig), global);
   const server = new Server(env.connect(context), {
     address: context.server,
-    headers: headersOf(context, global),
-    timeoutMs: timeoutOf(global["request-timeout"]),
+    headers: buildHeaders(context, global),
+    timeoutMs: parseTimeout(global["request-timeout"]),
     signal: env.signal,
     warn: (text) => env.printErr(`Warning: ${text}\n`),
   });
@@ -144,7 +144,7 @@ async function callOf({ values, given, args, dash }: Parsed, command: Command, p
     kinds,
     namespace: context.namespace,
     given: (name) => given.has(name),
-    help: () => helpOf(path, command),
+    help: () => formatHelp(path, command),
     print: (text) => env.print(text),
     printErr: (text) => env.printErr(text),
   };

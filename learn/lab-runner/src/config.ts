@@ -53,7 +53,7 @@ export const HOST_FLAGS = {
 } as const satisfies FlagSpecs;
 
 /** @param dist the directory of the running bundle */
-export const hostConfigOf = (
+export const buildHostConfig = (
   flags: Flags<typeof HOST_FLAGS>,
   dist: string,
   { env, execPath, stdin, stdout }: Pick<NodeJS.Process, "env" | "execPath" | "stdin" | "stdout">,

@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runMain } from "@flotilla/process";
 import { createLabRunner } from "./app.ts";
-import { HOST_FLAGS, hostConfigOf } from "./config.ts";
+import { buildHostConfig, HOST_FLAGS } from "./config.ts";
 
 const moduleDir = dirname(fileURLToPath(import.meta.url));
 
@@ -28,7 +28,7 @@ await runMain(
       {
         command: flags.command,
         args: JSON.parse(flags.args) as string[],
-        ...hostConfigOf(flags, moduleDir, process),
+        ...buildHostConfig(flags, moduleDir, process),
         watch: flags.watch,
         file: flags.file,
         limitMs: flags.limit,

@@ -1,6 +1,6 @@
 import { isCorrect } from "./answers.ts";
 import type { Observation } from "./expression.ts";
-import { correctAnswerOf } from "./grading.ts";
+import { getCorrectAnswer } from "./grading.ts";
 import type { Entry, Run } from "./journal.ts";
 import type { Lab, Step } from "./lab.ts";
 
@@ -34,12 +34,12 @@ export function missingIn({ record, predict, ask, done }: Step, run: Run, observ
   const missing: Missing[] = [];
   for (const question of [...predict, ...ask]) {
     const answer = run.answers.get(question.name)?.value;
-    const actual = ask.includes(question) ? correctAnswerOf(question, run) : answer;
+    const actual = ask.includes(question) ? getCorrectAnswer(question, run) : answer;
     if (answer === undefined) missing.push({ kind: "answer", question: question.name });
     else if (actual !== undefined && !isCorrect(answer, actual, question)) missing.push({ kind: "wrong-answer", question: question.name });
   }
   // An answer can be graded only once the correct value has been recorded.
-  const isGraded = ask.every((question) => correctAnswerOf(question, run) !== undefined);
+  const isGraded = ask.every((question) => getCorrectAnswer(question, run) !== undefined);
   const isSatisfied = isGraded && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
   if (!isSatisfied || record.some(({ name }) => !(name in run.recorded))) missing.push({ kind: "state" });
   return missing;

@@ -20,7 +20,11 @@ export const LEVELS: Record<Level, Record<Language, string>> = {
 };
 
 /** Returns a lab's entry in the catalog. @param done how many steps the learner has completed */
-export const rowOf = ({ number, lab, guide }: { number: string; lab: Lab; guide: Guide }, done: number, language: Language): LabRow => ({
+export const buildLabRow = (
+  { number, lab, guide }: { number: string; lab: Lab; guide: Guide },
+  done: number,
+  language: Language,
+): LabRow => ({
   number,
   name: lab.name,
   title: guide.title,

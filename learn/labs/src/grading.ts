@@ -11,23 +11,23 @@ export interface Verdict {
 }
 
 /** Returns the correct answer to a question, or undefined if it has not been recorded yet. */
-export const correctAnswerOf = (question: Question, { values: my, recorded, at }: Run): unknown =>
+export const getCorrectAnswer = (question: Question, { values: my, recorded, at }: Run): unknown =>
   question.is.evaluate({ my, recorded, at });
 
 /** Grades all predictions whose actual value is known. */
-export const verdictsOf = (lab: Lab, run: Run): Verdict[] =>
+export const gradePredictions = (lab: Lab, run: Run): Verdict[] =>
   lab.spec.steps
     .flatMap(({ predict }) => predict)
     .flatMap((question) => {
       const answer = run.answers.get(question.name)?.value;
-      const actual = correctAnswerOf(question, run);
+      const actual = getCorrectAnswer(question, run);
       return answer === undefined || actual === undefined ? [] : [{ question, answer, actual, right: isCorrect(answer, actual, question) }];
     });
 
 /** Returns the predictions that this step resolved. */
 export function verdictsOfStep(lab: Lab, run: Run, step: number): Verdict[] {
-  const before = verdictsOf(lab, withoutFactsFrom(lab.spec.steps.slice(step), run)).map(({ question }) => question.name);
-  const until = verdictsOf(lab, withoutFactsFrom(lab.spec.steps.slice(step + 1), run));
+  const before = gradePredictions(lab, withoutFactsFrom(lab.spec.steps.slice(step), run)).map(({ question }) => question.name);
+  const until = gradePredictions(lab, withoutFactsFrom(lab.spec.steps.slice(step + 1), run));
   return until.filter(({ question }) => !before.includes(question.name));
 }
 

@@ -68,7 +68,7 @@ function readSection(source: string, language: Language): Section {
 const CHOICES = / \(([^\s,()]+(?:, [^\s,()]+)*) (?:or|o|u) ([^\s,()]+)\)$/;
 
 /** Splits a question into its text and its choices. A question that doesn't end with a list of single words in parentheses has none. */
-export function choicesOf(question: string): { text: string; choices: string[] } {
+export function parseChoices(question: string): { text: string; choices: string[] } {
   const [, first, last] = CHOICES.exec(question) ?? [];
   return { text: question.replace(CHOICES, ""), choices: first && last ? [...first.split(", "), last] : [] };
 }

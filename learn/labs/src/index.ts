@@ -1,13 +1,13 @@
 export { advance, type Missing, missingIn } from "./advance.ts";
 export { isCorrect } from "./answers.ts";
-export { nextLab, rowOf } from "./catalog.ts";
+export { buildLabRow, nextLab } from "./catalog.ts";
 export type { Classroom, ClassroomUpdate, LabCommand, LabRow } from "./classroom.ts";
 export { Expression, type Observation, type ProbeResult } from "./expression.ts";
-export { correctAnswerOf, type Verdict, verdictsOf, verdictsOfStep } from "./grading.ts";
-export { choicesOf, fill, formatValue, type Guide, readGuide, type Section } from "./guide.ts";
-export { type Entry, minutesOf, type Run, replay } from "./journal.ts";
+export { getCorrectAnswer, gradePredictions, type Verdict, verdictsOfStep } from "./grading.ts";
+export { fill, formatValue, type Guide, parseChoices, readGuide, type Section } from "./guide.ts";
+export { type Entry, getMinutes, type Run, replay } from "./journal.ts";
 export type { Lab, LabSpec, Language, Needs, Probe, Question, Step } from "./lab.ts";
 export { IMAGES, readLab } from "./read.ts";
 export { SCRIPT_IMAGES, type ScriptImage } from "./script-images.ts";
 export { hash, valuesFor } from "./values.ts";
-export { introOf, type LabView, type StepView, viewOf } from "./view.ts";
+export { buildLabView, formatIntro, type LabView, type StepView } from "./view.ts";

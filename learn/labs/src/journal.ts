@@ -28,7 +28,7 @@ export interface Run {
 }
 
 /** How long the learner has taken until the last finished step, in minutes with one decimal. */
-export const minutesOf = ({ startedMs, endedMs }: Run): number => Math.round((endedMs - startedMs) / 6000) / 10;
+export const getMinutes = ({ startedMs, endedMs }: Run): number => Math.round((endedMs - startedMs) / 6000) / 10;
 
 /**
  * Rebuilds a run's state from its journal. Ignores entries that don't belong to the current step, because two processes may write the same

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { advance, missingIn } from "./advance.ts";
-import { nextLab, rowOf } from "./catalog.ts";
+import { buildLabRow, nextLab } from "./catalog.ts";
 import { Expression, type Observation } from "./expression.ts";
-import { verdictsOf } from "./grading.ts";
-import { choicesOf, fill, readGuide } from "./guide.ts";
+import { gradePredictions } from "./grading.ts";
+import { fill, parseChoices, readGuide } from "./guide.ts";
 import { type Entry, replay } from "./journal.ts";
 import { readLab } from "./read.ts";
 import { valuesFor } from "./values.ts";
-import { viewOf } from "./view.ts";
+import { buildLabView } from "./view.ts";
 
 const LAB = readLab(
   `
@@ -64,7 +64,7 @@ test("a run: prediction, break, measurement, question", () => {
   assert.equal(run.step, 2);
   assert.deepEqual(run.answers.get("left"), { value: "1", tries: 2 });
   assert.deepEqual(
-    verdictsOf(LAB, run).map(({ answer, actual, right }) => ({ answer, actual, right })),
+    gradePredictions(LAB, run).map(({ answer, actual, right }) => ({ answer, actual, right })),
     [{ answer: "2,5 s", actual: 1.5, right: true }],
   );
 });
@@ -94,7 +94,7 @@ It took {{gap}} s.`,
     "en",
   );
   const journal: Entry[] = [START, { atMs: 1, type: "hinted", step: "predict" }];
-  const view = () => viewOf(LAB, guide, replay(LAB, journal), "en");
+  const view = () => buildLabView(LAB, guide, replay(LAB, journal), "en");
   assert.deepEqual(view(), {
     name: "heal",
     title: "Heal",
@@ -153,10 +153,10 @@ test("terminating and terminal pods don't count as ready", () => {
 });
 
 test("a question that ends with alternatives in parentheses has choices", () => {
-  assert.deepEqual(choicesOf("Will it? (yes or no)"), { text: "Will it?", choices: ["yes", "no"] });
-  assert.deepEqual(choicesOf("¿Cuál? (etcd-0, etcd-1 o etcd-2)").choices, ["etcd-0", "etcd-1", "etcd-2"]);
+  assert.deepEqual(parseChoices("Will it? (yes or no)"), { text: "Will it?", choices: ["yes", "no"] });
+  assert.deepEqual(parseChoices("¿Cuál? (etcd-0, etcd-1 o etcd-2)").choices, ["etcd-0", "etcd-1", "etcd-2"]);
   for (const text of ["How many? (0 means never)", "How long? (one second or more)", "Is it (a or b) here?"])
-    assert.deepEqual(choicesOf(text), { text, choices: [] });
+    assert.deepEqual(parseChoices(text), { text, choices: [] });
 });
 
 test("a text only explains the failover that the cluster has", () => {
@@ -167,7 +167,7 @@ test("a text only explains the failover that the cluster has", () => {
 });
 
 test("the next lab is the first unfinished one from where the learner is", () => {
-  const row = rowOf({ number: "1", lab: LAB, guide: readGuide("# Heal\nText.", "en") }, 0, "en");
+  const row = buildLabRow({ number: "1", lab: LAB, guide: readGuide("# Heal\nText.", "en") }, 0, "en");
   const next = (progress: number[], current?: string) => {
     const labs = progress.map((done, i) => ({ ...row, name: `lab${i}`, done }));
     return nextLab(labs, current)?.name;

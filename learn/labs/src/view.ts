@@ -1,7 +1,7 @@
 import { isCorrect } from "./answers.ts";
-import { correctAnswerOf, verdictsOfStep } from "./grading.ts";
-import { choicesOf, fill, formatValue, type Guide, type Section } from "./guide.ts";
-import { minutesOf, type Run } from "./journal.ts";
+import { getCorrectAnswer, verdictsOfStep } from "./grading.ts";
+import { fill, formatValue, type Guide, parseChoices, type Section } from "./guide.ts";
+import { getMinutes, type Run } from "./journal.ts";
 import type { Lab, Language, Question, Step } from "./lab.ts";
 
 /** The learner's view of a lab. All texts are Markdown, with values and measurements substituted. */
@@ -60,7 +60,7 @@ const SHORTCUTS: Record<Language, { on: (names: string) => string; none: string 
 };
 
 /** Returns a lab's introduction as Markdown, followed by the failover shortcuts that affect its measurements. */
-export function introOf({ spec }: Lab, { intro }: Guide, run: Run, language: Language): string {
+export function formatIntro({ spec }: Lab, { intro }: Guide, run: Run, language: Language): string {
   const text = fill(intro, run, language);
   // A lab with its own hosts doesn't measure this cluster.
   if (spec.needs.createsHosts) return text;
@@ -68,17 +68,17 @@ export function introOf({ spec }: Lab, { intro }: Guide, run: Run, language: Lan
   return `${text}\n\n${run.failoverShortcuts.length > 0 ? on(run.failoverShortcuts.join(", ")) : none}`.trim();
 }
 
-export function viewOf(lab: Lab, guide: Guide, run: Run, language: Language): LabView {
+export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Language): LabView {
   const { steps } = lab.spec;
   const filled = (text: string) => fill(text, run, language);
   const texts = Object.assign({}, ...guide.sections.map(({ questions }) => questions)) as Record<string, string>;
-  const textOf = ({ name }: Question) => choicesOf(filled(texts[name] ?? name));
+  const textOf = ({ name }: Question) => parseChoices(filled(texts[name] ?? name));
   const viewOfStep = (step: Step, { title, text, hints, explanation }: Section, index: number): StepView => {
     const read = run.hints.get(step.name) ?? 0;
     const question = (of: Question): QuestionView => {
       const answer = run.answers.get(of.name)?.value;
       const isPrediction = step.predict.includes(of);
-      const actual = isPrediction ? undefined : correctAnswerOf(of, run);
+      const actual = isPrediction ? undefined : getCorrectAnswer(of, run);
       const isWrong = answer !== undefined && actual !== undefined && !isCorrect(answer, actual, of);
       return { name: of.name, ...textOf(of), isPrediction, ...(answer !== undefined && { answer }), isWrong };
     };
@@ -101,9 +101,9 @@ export function viewOf(lab: Lab, guide: Guide, run: Run, language: Language): La
   return {
     name: lab.name,
     title: guide.title,
-    intro: introOf(lab, guide, run, language),
+    intro: formatIntro(lab, guide, run, language),
     count: steps.length,
     steps: steps.slice(0, run.step + 1).map((step, i) => viewOfStep(step, guide.sections[i]!, i)),
-    ...(run.step === steps.length && { minutes: formatValue(minutesOf(run), language) }),
+    ...(run.step === steps.length && { minutes: formatValue(getMinutes(run), language) }),
   };
 }

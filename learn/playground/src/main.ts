@@ -12,7 +12,7 @@ import { SavedDrills } from "./drills/saved-drills.ts";
 import { TabDrills } from "./drills/tab-drills.ts";
 import type { LabFiles } from "./labs/classroom.ts";
 import { type DatabaseFactory, indexedDbStorage } from "./labs/indexeddb-storage.ts";
-import { classroomOf, serveLabs } from "./labs/open-labs.ts";
+import { createClassroomOpener, serveLabs } from "./labs/open-labs.ts";
 import { Pacer } from "./pacer.ts";
 import { unpack } from "./scenario/packed.ts";
 import { readScenario, type Scenario } from "./scenario/scenario.ts";
@@ -78,7 +78,7 @@ async function begin(options: Begin): Promise<(message: ToWorker) => void> {
 /** Returns the sockets of labs and drills, whose files are loaded on demand. */
 function openClassroom({ playground }: Opened, { labs: labsUrl, drills: drillsUrl, drill }: Begin): Routes["sockets"] {
   const storage = indexedDbStorage(scope.indexedDB, "flotilla-labs");
-  const classroom = classroomOf(playground, { files: () => fetchJson<LabFiles>(labsUrl), storage, randomKey });
+  const classroom = createClassroomOpener(playground, { files: () => fetchJson<LabFiles>(labsUrl), storage, randomKey });
   const labs: Routes["sockets"][string] = (socket) => void serveLabs(classroom(), socket, playground.language);
   if (drillsUrl === undefined) return { labs };
   const deps = { files: () => fetchJson<DrillFiles>(drillsUrl), classroom, saved: savedDrills(), onLink: showLink };

@@ -52,7 +52,7 @@ export function objectAt(versions: readonly ObjectVersion[], key: string, at: nu
 }
 
 /** Finds what the request with this audit ID caused. Returns undefined if the request isn't recorded. */
-export async function traceOf(past: Past, id: string, now: number): Promise<Trace | undefined> {
+export async function findTrace(past: Past, id: string, now: number): Promise<Trace | undefined> {
   const { events } = await past.history(0, now);
   const request = events.find((event) => event.type === "request" && event.id === id);
   if (request?.type !== "request") return undefined;

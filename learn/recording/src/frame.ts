@@ -39,11 +39,11 @@ export function extendFrame(frame: Frame, next: Frame): void {
 export function fullFrame(table: Table, at: number): Frame {
   return { at, full: true, entries: Object.fromEntries(table), events: [] };
 }
-export function typeOf(key: Key): EntryType {
+export function getEntryType(key: Key): EntryType {
   return key.slice(0, key.indexOf("/")) as EntryType;
 }
 /** Returns the entries of one type with their keys, in the order of the table. */
-export function* entriesOf<T extends EntryType>(table: Table, type: T): Generator<[Key<T>, EntryTypes[T]]> {
+export function* listEntries<T extends EntryType>(table: Table, type: T): Generator<[Key<T>, EntryTypes[T]]> {
   // The start of the key ensures that the entry has the type that belongs to it. Comparing it is much faster than typeOf().
   const start = `${type}/`;
   for (const [key, entry] of table) if (key.startsWith(start)) yield [key as Key<T>, entry as EntryTypes[T]];

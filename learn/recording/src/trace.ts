@@ -2,7 +2,7 @@ import { beforeFirst } from "@flotilla/base";
 import type { Trace, TraceStep } from "./dashboard-api.ts";
 import type { Key } from "./entries.ts";
 import type { ClusterEvent, PodCreated, RequestServed } from "./events.ts";
-import { entriesOf, type Table } from "./frame.ts";
+import { listEntries, type Table } from "./frame.ts";
 
 /** What happens later than this after a request is not attributed to it. */
 export const TRACE_MS = 300_000;
@@ -17,7 +17,7 @@ const WORKLOADS: Record<string, string> = {
 };
 
 /** Returns the key of the object that a request wrote. Objects without an entry are named "configmaps/default/settings". */
-export function subjectOf({ resource, namespace, name }: RequestServed): Key | string {
+export function getSubject({ resource, namespace, name }: RequestServed): Key | string {
   const plain = beforeFirst(resource, "/");
   if (plain === "pods") return `pod/${namespace}/${name}`;
   if (plain === "services") return `service/${namespace}/${name}`;
@@ -34,15 +34,15 @@ export function subjectOf({ resource, namespace, name }: RequestServed): Key | s
  * @param table the table at the time of the request
  */
 export function traceRequest(request: RequestServed, events: readonly ClusterEvent[], table: Table): Trace {
-  const subject = subjectOf(request);
+  const subject = getSubject(request);
   const received = request.at - request.durationMs;
   const steps: TraceStep[] = [{ at: received, what: "received", subject: `process/${request.node}/kube-apiserver`, node: request.node }];
   if (request.code >= 300) return { request, steps };
-  const leader = [...entriesOf(table, "member")].find(([, { role }]) => role === "leader")?.[0];
+  const leader = [...listEntries(table, "member")].find(([, { role }]) => role === "leader")?.[0];
   // The API server responds right after the write is committed.
   steps.push({ at: request.at, what: "written", subject, ...(leader ? { node: leader.slice("member/".length) } : {}) });
 
-  const nextWrite = events.find((event) => event.type === "request" && event.at > request.at && subjectOf(event) === subject);
+  const nextWrite = events.find((event) => event.type === "request" && event.at > request.at && getSubject(event) === subject);
   const attributed = events.filter(({ at }) => at >= received && at <= (nextWrite?.at ?? received + TRACE_MS));
   const created = attributed.filter(
     (event): event is PodCreated => event.type === "pod-created" && (event.pod === subject || event.owner === subject),

@@ -1,5 +1,5 @@
 import { Process, type System } from "./process.ts";
-import { shellOf } from "./programs/index.ts";
+import { createShell } from "./programs/index.ts";
 import { Input } from "./streams.ts";
 
 const TERMINATED = 143;
@@ -18,7 +18,7 @@ export async function runScript(
   const into = (name: keyof typeof texts) => ({ write: (text: string) => void (texts[name] = (texts[name] + text).slice(-MAX_TEXT)) });
   const streams = { input: Input.of(""), output: into("output"), errors: into("errors") };
   const process = new Process({ system, words: ["sh"], variables, dir: HOME, ...streams });
-  const shell = shellOf(process, "sh");
+  const shell = createShell(process, "sh");
   for (const option of ["errexit", "nounset"] as const) shell.options.add(option);
   const stop = () => process.kill(TERMINATED);
   signal?.addEventListener("abort", stop, { once: true });

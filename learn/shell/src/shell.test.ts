@@ -4,7 +4,7 @@ import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { FileTree } from "./files.ts";
 import { Process, Processes, type System } from "./process.ts";
-import { PROGRAMS, shellOf } from "./programs/index.ts";
+import { createShell, PROGRAMS } from "./programs/index.ts";
 import { Input } from "./streams.ts";
 
 /** Runs a script, and returns everything that it has printed, with its exit code if it isn't 0. */
@@ -32,7 +32,7 @@ async function run(script: string, input = ""): Promise<string> {
     errors: output,
   });
   let code: number | undefined;
-  void process.run(() => shellOf(process, "sh").main(script)).then((result) => (code = result));
+  void process.run(() => createShell(process, "sh").main(script)).then((result) => (code = result));
   for (let round = 0; code === undefined && round < 5000; round++) {
     await new Promise<void>((resolve) => setImmediate(resolve));
     clock.advance(100);

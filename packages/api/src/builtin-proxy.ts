@@ -11,12 +11,12 @@ export const BUILTIN_GATEWAY_CONTROLLER = "flotilla.dev/gateway";
 export const FALLBACK_INGRESS_CLASS = "nginx";
 
 /** The name of an Ingress's class, which older manifests give in an annotation. */
-export const ingressClassOf = ({ spec, metadata }: Ingress): string | undefined =>
+export const getIngressClass = ({ spec, metadata }: Ingress): string | undefined =>
   spec?.ingressClassName ?? metadata.annotations?.["kubernetes.io/ingress.class"];
 
 /** Whether Flotilla's built-in proxy serves an Ingress. */
 export function isBuiltinIngress(ingress: Ingress, findClass: (name: string) => IngressClass | undefined): boolean {
-  const name = ingressClassOf(ingress);
+  const name = getIngressClass(ingress);
   if (name === undefined) return false;
   const found = findClass(name);
   return found ? found.spec?.controller === BUILTIN_INGRESS_CONTROLLER : name === FALLBACK_INGRESS_CLASS;

@@ -7,7 +7,7 @@ import type { CustomSchema, Decoded, DecodeOptions, FieldValidation, ResourceDef
 import { ValueBudget } from "./limits.ts";
 import { decodeEnvelope, PROTOBUF_MEDIA_TYPE } from "./protobuf/envelope.ts";
 import { conform, DecodeError, isObject } from "./schema/conform.ts";
-import { findStruct, structOf } from "./schema/schema.ts";
+import { findStruct, getStruct } from "./schema/schema.ts";
 import { type ApiError, apiError } from "./status.ts";
 import type { KubeObject } from "./types.ts";
 
@@ -120,7 +120,7 @@ function conformTo(
   mode: FieldValidation,
 ): string[] {
   try {
-    const { unknown, keys } = expected.custom?.conform(tree, converted) ?? conform(structOf(expected.schema), tree, converted);
+    const { unknown, keys } = expected.custom?.conform(tree, converted) ?? conform(getStruct(expected.schema), tree, converted);
     if (mode === "Ignore") return [];
     const hasDuplicates = text !== undefined && countMembers(text) !== keys;
     if (hasDuplicates && !expected.custom) return fieldProblems(text, unknown);
@@ -175,7 +175,7 @@ function unknownFormat({ custom }: ExpectedKind): ApiError {
 
 function fromProtobuf(expected: ExpectedKind, body: Uint8Array): KubeObject {
   if (expected.custom) throw unknownFormat(expected);
-  const type = structOf(expected.schema);
+  const type = getStruct(expected.schema);
   try {
     const { apiVersion, kind, tree } = decodeEnvelope(type, body, new ValueBudget());
     const named: Record<string, unknown> = { apiVersion, kind, ...tree };

@@ -2,8 +2,8 @@
 
 import type { ResourceDefinition, ScaleView, StorageView, Strategy, SubresourceDefinition, Verb } from "./definition.ts";
 import { WRITABLE_METADATA } from "./definition.ts";
-import { ageOf } from "./duration.ts";
-import { type ResourceType, schemaOf } from "./resource-type.ts";
+import { formatAge } from "./duration.ts";
+import { getSchemaName, type ResourceType } from "./resource-type.ts";
 import { type Cell, type Column, CREATED_AT, type RowCondition } from "./table-types.ts";
 import type { KubeObject } from "./types.ts";
 
@@ -47,7 +47,7 @@ export function defineResource<T extends KubeObject>(type: ResourceType<T>, opti
     namespaced,
     singular: options.singular ?? kind.toLowerCase(),
     listKind: `${kind}List`,
-    schema: schemaOf(type),
+    schema: getSchemaName(type),
     shortNames: options.shortNames ?? [],
     categories: options.categories ?? [],
     verbs: options.verbs ?? (storage ? ALL_VERBS : ["create"]),
@@ -113,7 +113,7 @@ export const nameColumn = <T extends KubeObject>(): TableColumn<T> =>
   column("Name", (obj: T) => obj.metadata.name ?? "", { format: "name", description: NAME_TEXT });
 
 export const ageColumn = <T extends KubeObject>(): TableColumn<T> =>
-  column("Age", (obj: T, nowMs) => ageOf(obj.metadata.creationTimestamp, nowMs), { description: CREATED_TEXT });
+  column("Age", (obj: T, nowMs) => formatAge(obj.metadata.creationTimestamp, nowMs), { description: CREATED_TEXT });
 
 /** Returns the column with the full creation time, which upstream shows for kinds that define no columns. */
 export const createdColumn = <T extends KubeObject>(): TableColumn<T> =>

@@ -26,7 +26,7 @@ function pair(a: number, aUnit: string, b: number, bUnit: string): string {
 }
 
 /** Returns the age of an RFC 3339 time, or "<unknown>" if there is no time. */
-export function ageOf(timestamp: string | null | undefined, nowMs: number): string {
+export function formatAge(timestamp: string | null | undefined, nowMs: number): string {
   if (!timestamp) return "<unknown>";
   return humanDuration(nowMs - Date.parse(timestamp));
 }

@@ -2,7 +2,7 @@
  * Hollow nodes run a real kubelet whose containers have no processes, as in upstream's kubemark. This file has what all components must
  * agree on: their labels, and how a node pool turns into nodes. See docs/guides/hollow-nodes.md.
  */
-import { addressAt, mustParseCidr, parseCidr, sizeOf } from "@flotilla/base";
+import { addressAt, countAddresses, mustParseCidr, parseCidr } from "@flotilla/base";
 import { FieldErrors } from "./field-error.ts";
 import { validateLabels } from "./meta/validate.ts";
 import { labelValueErrors, qualifiedNameErrors } from "./names.ts";
@@ -81,7 +81,7 @@ export const hollowPool = ({ capacity, ...settings }: Partial<HollowPool>): Holl
   podSubnet: settings.podSubnet ?? hollowPodSubnet(0),
 });
 
-export function hollowNodesOf(pool: HollowPool): HollowNodeSpec[] {
+export function listHollowNodes(pool: HollowPool): HollowNodeSpec[] {
   const subnet = mustParseCidr(pool.podSubnet);
   return Array.from({ length: pool.count }, (_, i) => ({
     name: `${pool.name}-${i + 1}`,
@@ -104,7 +104,7 @@ export function validateHollowPool(pool: HollowPool, path = "", errors = new Fie
     errors.invalid(`${path}name`, pool.name, 'must be up to 32 lower-case letters, digits and "-", beginning with a letter');
   }
   const subnet = parseCidr(pool.podSubnet);
-  const maxCount = subnet?.bits === 32 ? Math.floor(Number(sizeOf(subnet)) / NODE_ADDRESSES) : 0;
+  const maxCount = subnet?.bits === 32 ? Math.floor(Number(countAddresses(subnet)) / NODE_ADDRESSES) : 0;
   if (maxCount === 0) errors.invalid(`${path}podSubnet`, pool.podSubnet, "must be an IPv4 CIDR of at least the size of a /24");
   else if (!(pool.count >= 0 && pool.count <= maxCount)) errors.invalid(`${path}count`, pool.count, `must be 0 to ${maxCount}`);
   for (const [name, amount] of Object.entries(pool.capacity)) {

@@ -3,14 +3,14 @@
  * apiserver/pkg/registry/rest).
  */
 
-import { incremented, rfc3339 } from "@flotilla/base";
+import { incrementInt64, rfc3339 } from "@flotilla/base";
 import type { ResourceDefinition, Strategy, UpdateStrategy, WritableMetadata, WriteContext } from "./definition.ts";
 import { FieldErrors, invalidError } from "./field-error.ts";
 import { cloneJson, jsonEqual } from "./json-equal.ts";
 import { firstMessages } from "./limits.ts";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER, validateFinalizerDomains, validateMeta, validateMetaUpdate } from "./meta/validate.ts";
 import { emptyStruct } from "./schema/conform.ts";
-import { structOf } from "./schema/schema.ts";
+import { getStruct } from "./schema/schema.ts";
 import { semanticEqual } from "./schema/semantic-equal.ts";
 import { type ApiError, apiError, errorWithoutReason } from "./status.ts";
 import { withoutUnset } from "./stored-form.ts";
@@ -171,7 +171,7 @@ function resetStatus(def: ResourceDefinition, obj: KubeObject, old: KubeObject |
 }
 
 /** Returns the status of a new object. It has the counts that upstream writes even if they are zero. */
-export const emptyStatus = (def: ResourceDefinition): unknown => (def.custom ? {} : (emptyStruct(structOf(def.schema))["status"] ?? {}));
+export const emptyStatus = (def: ResourceDefinition): unknown => (def.custom ? {} : (emptyStruct(getStruct(def.schema))["status"] ?? {}));
 
 /** Restores what a write to the status can't change: all fields but the status and the metadata, and the `fixed` parts of the metadata. */
 function keepAllButStatus(obj: KubeObject, old: KubeObject, fixed: readonly WritableMetadata[]): void {
@@ -215,7 +215,7 @@ function bumpGeneration(def: ResourceDefinition, obj: KubeObject, old: KubeObjec
   const specDiffers = () => differs(obj, old) && (def.custom !== undefined || differsSemantically(def, obj, old));
   const changed = specChanged ? specChanged(obj, old) : specDiffers();
   const { generation = 0 } = old.metadata;
-  const next = changed ? incremented(generation) : generation;
+  const next = changed ? incrementInt64(generation) : generation;
   if (next > 0) obj.metadata.generation = next;
 }
 
@@ -274,7 +274,7 @@ function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[],
   metadata.deletionGracePeriodSeconds = periodSeconds;
   // Kinds that mark their deletion in their own way keep their generation.
   if (!wasTerminating && !def.strategy.markDeleted && metadata.generation && metadata.generation > 0)
-    metadata.generation = incremented(metadata.generation);
+    metadata.generation = incrementInt64(metadata.generation);
   def.strategy.markDeleted?.(object);
   return object;
 }

@@ -13,7 +13,7 @@ import { applyJsonPatch } from "./patch/json-patch.ts";
 import { applyStrategicPatch } from "./patch/strategic.ts";
 import { encodeProtobuf, PROTOBUF_MEDIA_TYPE } from "./protobuf/envelope.ts";
 import { canonicalQuantity } from "./quantity.ts";
-import { structOf } from "./schema/schema.ts";
+import { getStruct } from "./schema/schema.ts";
 import { parseLabelSelector } from "./selectors.ts";
 import { KUBERNETES_YAML } from "./yaml.ts";
 
@@ -88,7 +88,7 @@ test("a JSON patch moves without copying, and the number of shifted list items i
 test("a strategic merge patch can name a list item twice, but not thousands of times", () => {
   const patched = (count: number) =>
     applyStrategicPatch(
-      structOf("core/v1.PodSpec"),
+      getStruct("core/v1.PodSpec"),
       { containers: [{ name: "c" }] },
       { containers: times(count, (i) => ({ name: "c", env: [{ name: `e${i}` }] })) },
     );

@@ -30,20 +30,20 @@ export const virtualType = <T = KubeObject>(...names: Parameters<typeof resource
 });
 
 /** Returns the name of the kind's schema, such as "core/v1.Pod" or "rbac/v1.Role". */
-export const schemaOf = ({ group, version, kind }: Pick<ResourceType<unknown>, "group" | "version" | "kind">): string =>
+export const getSchemaName = ({ group, version, kind }: Pick<ResourceType<unknown>, "group" | "version" | "kind">): string =>
   `${group.split(".")[0] || "core"}/${version}.${kind}`;
 
 /** Returns the group of an apiVersion: "apps" for "apps/v1", and "" for "v1". */
-export const groupOf = (apiVersion: string): string => apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")));
+export const getApiGroup = (apiVersion: string): string => apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")));
 
 /**
  * Whether a reference, such as an owner reference, names an object of this type. Kinds of different groups may have the same name.
  * The version doesn't matter, because all versions of a kind show the same objects.
  */
 export const isOfType = (ref: { apiVersion: string; kind: string }, type: ResourceType<unknown>): boolean =>
-  ref.kind === type.kind && groupOf(ref.apiVersion) === type.group;
+  ref.kind === type.kind && getApiGroup(ref.apiVersion) === type.group;
 
 /** Returns the apiVersion, such as "v1" or "apps/v1". */
-export function apiVersionOf(type: ResourceType<unknown>): string {
+export function getApiVersion(type: ResourceType<unknown>): string {
   return type.group === "" ? type.version : `${type.group}/${type.version}`;
 }

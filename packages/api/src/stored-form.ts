@@ -4,8 +4,8 @@
  */
 import type { ResourceDefinition } from "./definition.ts";
 import { cloneJson } from "./json-equal.ts";
-import { protobufSchemaOf } from "./protobuf/envelope.ts";
-import { structOf } from "./schema/schema.ts";
+import { getProtobufSchema } from "./protobuf/envelope.ts";
+import { getStruct } from "./schema/schema.ts";
 import { addNulls, dropUnset } from "./schema/unset.ts";
 import type { KubeObject } from "./types.ts";
 
@@ -14,14 +14,14 @@ import type { KubeObject } from "./types.ts";
  * @param wasStored false if upstream sends the object as it got it, so that empty lists stay
  */
 export function withNulls(def: ResourceDefinition, object: KubeObject, wasStored = true): KubeObject {
-  const schema = def.custom ? undefined : protobufSchemaOf(object);
-  if (schema !== undefined) addNulls(structOf(schema), object as Record<string, unknown>, wasStored);
+  const schema = def.custom ? undefined : getProtobufSchema(object);
+  if (schema !== undefined) addNulls(getStruct(schema), object as Record<string, unknown>, wasStored);
   return object;
 }
 
 /** Returns a copy of a stored object without its nulls and empty lists. Updates start from it, so unset fields have no owner. */
 export function withoutUnset(def: ResourceDefinition, object: KubeObject): KubeObject {
   const copy = cloneJson(object);
-  if (!def.custom) dropUnset(structOf(def.schema), copy as Record<string, unknown>);
+  if (!def.custom) dropUnset(getStruct(def.schema), copy as Record<string, unknown>);
   return copy;
 }

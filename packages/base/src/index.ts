@@ -13,7 +13,7 @@ export * from "./error-codes.ts";
 export { groupBy } from "./group-by.ts";
 export * from "./ip.ts";
 export { stringEnd } from "./json/exact.ts";
-export { incremented, isInt64, normalizeInt64 } from "./json/int64.ts";
+export { incrementInt64, isInt64, normalizeInt64 } from "./json/int64.ts";
 export { readJson } from "./json/read.ts";
 export * from "./lists.ts";
 export * from "./logger.ts";

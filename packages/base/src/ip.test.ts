@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addressAt, formatCidr, formatIp, ipToBytes, parseCidr, parseIp, rangeIncludes, rangesOverlap, sizeOf } from "./ip.ts";
+import { addressAt, countAddresses, formatCidr, formatIp, ipToBytes, parseCidr, parseIp, rangeIncludes, rangesOverlap } from "./ip.ts";
 
 const ADDRESSES: [string, bigint | undefined][] = [
   ["10.0.0.1", 0x0a000001n],
@@ -33,8 +33,8 @@ test("addresses are formatted per RFC 5952", () => {
 test("a CIDR is normalized to its network address", () => {
   const range = parseCidr("10.96.3.4/12")!;
   assert.equal(formatCidr(range), "10.96.0.0/12");
-  assert.deepEqual([addressAt(range, 1), addressAt(range, sizeOf(range) - 1n)], ["10.96.0.1", "10.111.255.255"]);
-  assert.equal(sizeOf(parseCidr("0.0.0.0/0")!), 2n ** 32n);
+  assert.deepEqual([addressAt(range, 1), addressAt(range, countAddresses(range) - 1n)], ["10.96.0.1", "10.111.255.255"]);
+  assert.equal(countAddresses(parseCidr("0.0.0.0/0")!), 2n ** 32n);
   assert.deepEqual(
     [formatCidr(parseCidr("fd00:10:96::7/112")!), addressAt(parseCidr("fd00:10:96::/112")!, 10)],
     ["fd00:10:96::/112", "fd00:10:96::a"],

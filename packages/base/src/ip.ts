@@ -58,7 +58,7 @@ export const ipToBytes = ({ bits, value }: IpAddress): Uint8Array =>
   Uint8Array.from({ length: bits / 8 }, (_, at) => Number((value >> BigInt(bits - 8 * (at + 1))) & 255n));
 
 /** Returns the IP family of an address or a CIDR. */
-export const familyOf = (text: string): IpFamily => (text.includes(":") ? "IPv6" : "IPv4");
+export const getIpFamily = (text: string): IpFamily => (text.includes(":") ? "IPv6" : "IPv4");
 
 /** Formats a hostname or an address for use in a URL: "10.0.0.1", "[fd00::1]". */
 export const urlHost = (host: string): string => (host.includes(":") ? `[${host}]` : host);
@@ -85,13 +85,13 @@ export function mustParseCidr(text: string): IpRange {
 export const formatCidr = ({ bits, address, prefix }: IpRange): string => `${formatIp({ bits, value: address })}/${prefix}`;
 
 /** The number of addresses in a CIDR. */
-export const sizeOf = ({ bits, prefix }: IpRange): bigint => 1n << BigInt(bits - prefix);
+export const countAddresses = ({ bits, prefix }: IpRange): bigint => 1n << BigInt(bits - prefix);
 
 /** The nth address of a CIDR; 0 is the network address. */
 export const addressAt = ({ bits, address }: IpRange, n: number | bigint): string => formatIp({ bits, value: address + BigInt(n) });
 
 export const rangeIncludes = (range: IpRange, { bits, value }: IpAddress): boolean =>
-  bits === range.bits && value >= range.address && value < range.address + sizeOf(range);
+  bits === range.bits && value >= range.address && value < range.address + countAddresses(range);
 
 export const rangesOverlap = (a: IpRange, b: IpRange): boolean =>
-  a.bits === b.bits && a.address < b.address + sizeOf(b) && b.address < a.address + sizeOf(a);
+  a.bits === b.bits && a.address < b.address + countAddresses(b) && b.address < a.address + countAddresses(a);

@@ -11,7 +11,7 @@ import type { Evaluation } from "./evaluation.ts";
 import { accepts, type Overload } from "./functions.ts";
 import { checkLiterals } from "./literal-checks.ts";
 import { assignable, type Bindings, BOOL, type CelType, DYN, isDyn, NULL, substitute, typeText } from "./types.ts";
-import { Optional, typeNameOf, type Value } from "./values.ts";
+import { getTypeName, Optional, type Value } from "./values.ts";
 
 export type Call = Extract<Node, { kind: "call" }>;
 
@@ -128,7 +128,7 @@ const BUILT_IN = new Set(["contains", "startsWith", "endsWith", "matches"]);
 
 function noOverload(name: string, args: readonly Value[]): EvaluationError {
   if (BUILT_IN.has(name) || !/^[a-z]/.test(name)) return new EvaluationError("no such overload");
-  return new EvaluationError(`no such overload: ${name}${name === "size" ? "" : `(${args.map(typeNameOf).join(", ")})`}`);
+  return new EvaluationError(`no such overload: ${name}${name === "size" ? "" : `(${args.map(getTypeName).join(", ")})`}`);
 }
 
 function mismatch(compiler: Compiler, node: Call, name: string, args: readonly Compiled[], member: boolean): Compiled {

@@ -9,7 +9,7 @@ import type { Evaluation } from "./evaluation.ts";
 import { COMPARABLE, sortedBy } from "./library/list-extension.ts";
 import { logical } from "./logical.ts";
 import { assignable, BOOL, type CelType, DYN, INT, isDyn, listOf, mapOf, typeText } from "./types.ts";
-import { ArrayList, EntryMap, ListValue, MapValue, typeNameOf, type Value } from "./values.ts";
+import { ArrayList, EntryMap, getTypeName, ListValue, MapValue, type Value } from "./values.ts";
 
 /** A loop that is ready to run. */
 interface Loop {
@@ -162,6 +162,6 @@ function resultType(macro: Macro, [first]: [CelType, CelType], body: CelType): C
 function iterationsOf(range: Value, two: boolean): (readonly [Value, Value])[] {
   if (range instanceof ListValue) return Array.from(range, (value, index) => (two ? [BigInt(index), value] : [value, value]));
   if (range instanceof MapValue) return range.pairs();
-  const type = range === null ? "Null" : typeNameOf(range).replace(/^./, (first) => first.toUpperCase());
+  const type = range === null ? "Null" : getTypeName(range).replace(/^./, (first) => first.toUpperCase());
   throw new EvaluationError(`got 'types.${type}', expected iterable type`);
 }

@@ -41,7 +41,7 @@ function equalLists(a: ListValue, b: ListValue, evaluation: Evaluation): boolean
 }
 
 function equalMaps(a: MapValue, b: MapValue, evaluation: Evaluation): boolean {
-  if (sizeOf(a, evaluation) !== sizeOf(b, evaluation)) return false;
+  if (countEntries(a, evaluation) !== countEntries(b, evaluation)) return false;
   for (const key of a.keys()) {
     const aValue = a.get(key);
     const other = b.get(key);
@@ -51,7 +51,7 @@ function equalMaps(a: MapValue, b: MapValue, evaluation: Evaluation): boolean {
 }
 
 /** A map that wraps JSON has to list its keys to count them. */
-export function sizeOf(map: MapValue, evaluation: Evaluation): number {
+export function countEntries(map: MapValue, evaluation: Evaluation): number {
   const { size } = map;
   evaluation.workOnItems(size);
   return size;

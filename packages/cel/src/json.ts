@@ -6,7 +6,7 @@ import { fromBase64, isInt64, normalizeInt64, toBase64 } from "@flotilla/base";
 import { Evaluation } from "./evaluation.ts";
 import { formatDuration, formatTimestamp, parseDuration, parseTimestamp } from "./time.ts";
 import { type CelType, DYN } from "./types.ts";
-import { Duration, ListValue, MapValue, Opaque, Optional, Timestamp, TypeValue, typeNameOf, Uint, type Value } from "./values.ts";
+import { Duration, getTypeName, ListValue, MapValue, Opaque, Optional, Timestamp, TypeValue, Uint, type Value } from "./values.ts";
 
 /** Converts JSON to a value of the declared type. Numbers become int or double according to the type. For dyn, integers become int. */
 export function fromJson(json: unknown, type: CelType = DYN): Value {
@@ -174,5 +174,5 @@ function convert(value: Value): unknown {
   if (value instanceof ListValue) return Array.from(value, convert);
   if (value instanceof JsonMap) return value.json;
   if (value instanceof MapValue) return Object.fromEntries(value.pairs().map(([key, item]) => [String(convert(key)), convert(item)]));
-  return typeNameOf(value);
+  return getTypeName(value);
 }

@@ -1,5 +1,5 @@
 import { CompileError, type Issue } from "./errors.ts";
-import { bytesOf, textOf } from "./literals.ts";
+import { parseBytes, parseStringLiteral } from "./literals.ts";
 import { Uint, type Value } from "./values.ts";
 
 export interface Token {
@@ -109,7 +109,7 @@ function stringLiteral(
   }
   const body = text.slice(open, at);
   try {
-    const value = /b/i.test(prefix) ? bytesOf(body, raw) : textOf(body, raw);
+    const value = /b/i.test(prefix) ? parseBytes(body, raw) : parseStringLiteral(body, raw);
     return { value, end: at + quote.length };
   } catch (error) {
     return fail((error as Error).message, start);

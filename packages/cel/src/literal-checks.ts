@@ -1,7 +1,7 @@
 /** Checks arguments that are constants, so that a wrong one causes an error at compile time. */
 import type { Node } from "./ast.ts";
 import type { Compiler } from "./compiler.ts";
-import { clausesOf, typeProblem } from "./library/format.ts";
+import { parseClauses, typeProblem } from "./library/format.ts";
 import { compileRegex } from "./regex.ts";
 import { parseDuration, parseTimestamp } from "./time.ts";
 import { isDyn, typeText } from "./types.ts";
@@ -40,7 +40,7 @@ function checkFormat(compiler: Compiler, at: number, [receiver, list]: readonly 
   const report = (where: number, message: string) => void compiler.issue(where, message);
   let used = 0;
   try {
-    for (const verb of clausesOf(text, elements.length)) {
+    for (const verb of parseClauses(text, elements.length)) {
       const { node } = elements[used++]!;
       const type = compiler.types.get(node)!;
       const problem = isDyn(type) ? undefined : typeProblem(verb, typeText(type).replace(/\(.*/, ""), true);

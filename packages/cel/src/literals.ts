@@ -4,7 +4,7 @@ const ESCAPE = /\\(?:([abfnrtv\\?"'`])|[xX]([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U(
 const SIMPLE: Record<string, string> = { a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" };
 const ENCODER = new TextEncoder();
 
-export function textOf(body: string, raw: boolean): string {
+export function parseStringLiteral(body: string, raw: boolean): string {
   if (raw) return body;
   return body.replace(ESCAPE, (_, simple, hex, short, long, octal) => {
     if (simple !== undefined) return SIMPLE[simple] ?? simple;
@@ -17,7 +17,7 @@ export function textOf(body: string, raw: boolean): string {
 }
 
 /** Decodes a bytes literal. Hexadecimal (\x) and octal escapes are single bytes, and everything else is encoded as UTF-8. */
-export function bytesOf(body: string, raw: boolean): Uint8Array {
+export function parseBytes(body: string, raw: boolean): Uint8Array {
   if (raw) return ENCODER.encode(body);
   const parts: number[] = [];
   let last = 0;

@@ -1,6 +1,6 @@
 /** Reads members at run time: a.b, has(a.b), a[b] and their optional forms. */
 import { EvaluationError } from "./errors.ts";
-import { ListValue, MapValue, Optional, typeNameOf, Uint, type Value } from "./values.ts";
+import { getTypeName, ListValue, MapValue, Optional, Uint, type Value } from "./values.ts";
 
 export function selectField(operand: Value, field: string, optional: boolean): Value {
   if (operand instanceof Optional) return operand.value === undefined ? operand : asOptional(selectField(operand.value, field, true));
@@ -42,7 +42,7 @@ function position(index: Value): bigint {
   if (index instanceof Uint) return index.value;
   if (typeof index === "number" && Number.isInteger(index)) return BigInt(index);
   if (typeof index === "number") throw new EvaluationError(`unsupported index value ${index} in list`);
-  throw new EvaluationError(`unsupported index type '${typeNameOf(index)}' in list`);
+  throw new EvaluationError(`unsupported index type '${getTypeName(index)}' in list`);
 }
 
 const asOptional = (value: Value): Optional => (value instanceof Optional ? value : new Optional(value));

@@ -126,7 +126,7 @@ export class EntryMap extends MapValue {
   /** @throws EvaluationError if the key's type isn't allowed for keys */
   set(key: Value, value: Value): void {
     const name = keyName(key);
-    if (name === undefined || typeof key === "number") throw new EvaluationError(`unsupported key type: ${typeNameOf(key)}`);
+    if (name === undefined || typeof key === "number") throw new EvaluationError(`unsupported key type: ${getTypeName(key)}`);
     this.entries.set(name, { key, value });
   }
   override get size(): number {
@@ -164,7 +164,7 @@ function keyName(key: Value): string | undefined {
 }
 
 /** Returns the name of the value's type in CEL. */
-export function typeNameOf(value: Value): string {
+export function getTypeName(value: Value): string {
   if (value === null) return "null_type";
   if (typeof value === "boolean") return "bool";
   if (typeof value === "bigint") return "int";

@@ -1,4 +1,4 @@
-import { apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api";
+import { getApiVersion, type KubeObject, type ResourceType } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 
 const decoder = new TextDecoder();
@@ -14,13 +14,13 @@ export function encode(value: unknown): Buffer {
 /** Adds apiVersion and kind, which callers may leave out but the API server requires. */
 export function withTypeMeta<T>(type: ResourceType<T>, object: T): T & KubeObject {
   const o = object as T & KubeObject;
-  return o.apiVersion && o.kind ? o : { apiVersion: apiVersionOf(type), kind: type.kind, ...o };
+  return o.apiVersion && o.kind ? o : { apiVersion: getApiVersion(type), kind: type.kind, ...o };
 }
 
 /** Adds apiVersion and kind to an item of a list, since servers leave them out there. */
-export function typed<T>(type: ResourceType<unknown>, object: T): T {
+export function addTypeMeta<T>(type: ResourceType<unknown>, object: T): T {
   const o = object as KubeObject;
-  o.apiVersion ??= apiVersionOf(type);
+  o.apiVersion ??= getApiVersion(type);
   o.kind ??= type.kind;
   return object;
 }

@@ -6,7 +6,7 @@ export { type AuthenticationConfig, createAuthenticator, type User } from "./del
 export { type AuthorizationConfig, createAuthorizer } from "./delegated-access/authorize.ts";
 export { connectDelegatedAuth, DELEGATED_AUTH_FLAGS } from "./delegated-access/connect.ts";
 export * from "./events/recorder.ts";
-export { Indexer, labelKey, labelKeysOf, objectKey, splitKey } from "./indexer.ts";
+export { getLabelKeys, Indexer, labelKey, objectKey, splitKey } from "./indexer.ts";
 export type * from "./informer.ts";
 export { createInformerFactory } from "./informer-factory.ts";
 export * from "./kubeconfig.ts";

@@ -96,7 +96,7 @@ export class Indexer<T> implements Lister<T> {
   private candidates(namespace: string, labels: Record<string, string>): ReadonlyMap<string, Stored<T>> {
     let fewest = this.members(NAMESPACE, namespace);
     for (const label of Object.entries(labels)) {
-      this.addIndexer(LABELS, labelKeysOf);
+      this.addIndexer(LABELS, getLabelKeys);
       const labeled = this.members(LABELS, labelKey(namespace, label));
       if (labeled.size < fewest.size) fewest = labeled;
     }
@@ -113,7 +113,7 @@ export class Indexer<T> implements Lister<T> {
 const NO_MEMBERS = new Map<string, never>();
 
 /** Returns the `labelKey` of each of the object's labels. */
-export const labelKeysOf = ({ metadata: { namespace, labels } }: { metadata: ObjectMeta }): string[] =>
+export const getLabelKeys = ({ metadata: { namespace, labels } }: { metadata: ObjectMeta }): string[] =>
   Object.entries(labels ?? {}).map((label) => labelKey(namespace, label));
 
 const meta = (object: { metadata: ObjectMeta }) => object.metadata;

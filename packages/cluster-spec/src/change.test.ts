@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { type ChangeRequest, planChange } from "./change.ts";
 import { parseClusterFile } from "./cluster-file.ts";
 import { DEFAULT_NETWORK } from "./network.ts";
-import { type ClusterSpec, defaultNodes, nodesOf } from "./spec.ts";
+import { type ClusterSpec, defaultNodes, listNodes } from "./spec.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
@@ -40,7 +40,7 @@ for (const [request, refused, workers, toRemove] of COUNTS) {
   test(`a second up with ${JSON.stringify(request)}`, () => {
     const plan = change(request);
     assert.deepEqual(plan.refused, refused);
-    const names = nodesOf(plan.spec).flatMap(({ role, name }) => (role === "worker" ? [name] : []));
+    const names = listNodes(plan.spec).flatMap(({ role, name }) => (role === "worker" ? [name] : []));
     assert.equal(names.join(" "), workers);
     assert.equal(plan.toRemove.join(" "), toRemove);
   });
@@ -67,7 +67,7 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
   assert.deepEqual(plan.refused, []);
   assert.deepEqual(plan.toRemove, ["worker1"]);
   assert.deepEqual(
-    nodesOf(plan.spec)
+    listNodes(plan.spec)
       .slice(3)
       .map(({ name, address, kubeletFlags }) => [name, address, kubeletFlags]),
     [

@@ -5,10 +5,10 @@ import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
 import { planPools } from "./hollow-pools.ts";
 import { changeHostPorts, type HostPortsRequest } from "./host-ports.ts";
-import { familiesOf } from "./network.ts";
-import { changeResources, resourcesOf } from "./resources.ts";
+import { getFamilies } from "./network.ts";
+import { changeResources, getResources } from "./resources.ts";
 import type { GrpcTransport, NodeResources } from "./spec.ts";
-import { type CloudSpec, type ClusterSpec, controlPlanesOf, type NodeSpec, type Runtime, withNode, workersOf } from "./spec.ts";
+import { type CloudSpec, type ClusterSpec, listControlPlanes, listWorkers, type NodeSpec, type Runtime, withNode } from "./spec.ts";
 
 /** The settings requested by `flotilla up`. A field is undefined if neither the command line nor the cluster file sets it. */
 export interface ChangeRequest extends HostPortsRequest {
@@ -67,7 +67,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   const immutable = (what: string, was: unknown, want: unknown) => {
     if (want !== undefined && was !== want) refused.push(`${what} is ${was} and cannot become ${want}`);
   };
-  immutable("--control-planes", controlPlanesOf(before).length, request.controlPlanes);
+  immutable("--control-planes", listControlPlanes(before).length, request.controlPlanes);
   immutable("--runtime", before.runtime, request.runtime);
   immutable("runtime", before.runtime, file?.runtime);
   immutable("--etcd-binary", before.etcd?.binary ?? "not set", request.etcdBinary);
@@ -76,7 +76,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   if (request.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
   immutable("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
-  const families = familiesOf(before.network);
+  const families = getFamilies(before.network);
   immutable("networking.ipFamily", families.length > 1 ? "dual" : families[0]!.toLowerCase(), file?.network.ipFamily);
   for (const field of ["podSubnet", "serviceSubnet"] as const) {
     immutable(`networking.${field}`, before.network[field], file?.network[field]);
@@ -99,8 +99,8 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   if (request.tracing === "off") delete spec.tracing;
   else if (request.tracing) spec.tracing = request.tracing;
   for (const old of before.nodes) {
-    const was = resourcesOf(before, old).disk;
-    const { disk } = resourcesOf(spec, nodes.find(({ name }) => name === old.name) ?? old);
+    const was = getResources(before, old).disk;
+    const { disk } = getResources(spec, nodes.find(({ name }) => name === old.name) ?? old);
     if (disk !== was) refused.push(`the disk size of ${old.name} is ${was ?? "not set"} and cannot become ${disk ?? "unset"}`);
   }
   const settingsOf = ({ flags, tracing }: ClusterSpec, name: ComponentName) => [
@@ -122,7 +122,7 @@ export function resize(nodes: readonly NodeSpec[], workers: number): { nodes: No
 /** Applies the file's node settings to existing nodes, matched by name. Their addresses don't change. */
 function matchNodes(before: ClusterSpec, desired: readonly NodeSpec[], refused: string[]): { nodes: NodeSpec[]; toRemove: string[] } {
   const names = (list: readonly NodeSpec[]) => list.map(({ name }) => name).join(", ");
-  const planes = controlPlanesOf(before);
+  const planes = listControlPlanes(before);
   const desiredPlanes = desired.filter(({ role }) => role === "control-plane");
   if (names(planes) !== names(desiredPlanes)) {
     refused.push(`nodes: the control planes are ${names(planes)} and cannot become ${names(desiredPlanes)}`);
@@ -143,5 +143,5 @@ function matchNodes(before: ClusterSpec, desired: readonly NodeSpec[], refused: 
   });
   for (const { address: _, role, ...more } of byName.values()) if (role === "worker") nodes = withNode(nodes, role, more);
   const kept = new Set(desired.map(({ name }) => name));
-  return { nodes, toRemove: workersOf(before).flatMap(({ name, cloudManaged }) => (kept.has(name) || cloudManaged ? [] : [name])) };
+  return { nodes, toRemove: listWorkers(before).flatMap(({ name, cloudManaged }) => (kept.has(name) || cloudManaged ? [] : [name])) };
 }

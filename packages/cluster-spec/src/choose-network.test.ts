@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chooseNetwork, type NetworkOptions } from "./choose-network.ts";
-import { allRangesOf, DEFAULT_NETWORK, type Network } from "./network.ts";
+import { DEFAULT_NETWORK, listAllRanges, type Network } from "./network.ts";
 
 const check = (name: string, options: NetworkOptions, taken: string[], want: Partial<Network>) =>
   test(name, () => assert.deepEqual(chooseNetwork(options, taken), { ...DEFAULT_NETWORK, ...want }));
 
 check("the first cluster gets the default CIDRs", {}, ["192.168.1.0/24", "172.17.0.0/16"], {});
-check("the second cluster gets the next ones", {}, allRangesOf(DEFAULT_NETWORK), {
+check("the second cluster gets the next ones", {}, listAllRanges(DEFAULT_NETWORK), {
   nodeSubnet: "172.30.1.0/24",
   serviceSubnet: "10.112.0.0/12",
   podSubnet: "10.245.0.0/16",
@@ -31,8 +31,8 @@ check("a cluster with IPv6 only gets ranges of IPv6, and IPv4 between its nodes"
 });
 test("the CIDRs of IPv6 and dual-stack clusters don't overlap", () => {
   const ipv6 = chooseNetwork({ ipFamily: "ipv6" }, []);
-  const dual = chooseNetwork({ ipFamily: "dual" }, allRangesOf(ipv6));
+  const dual = chooseNetwork({ ipFamily: "dual" }, listAllRanges(ipv6));
   assert.deepEqual([dual.podSubnet, dual.ipv6!.podSubnet], ["10.245.0.0/16", "fd00:10:245::/56"]);
-  const third = chooseNetwork({ ipFamily: "ipv6" }, [...allRangesOf(ipv6), ...allRangesOf(dual)]);
+  const third = chooseNetwork({ ipFamily: "ipv6" }, [...listAllRanges(ipv6), ...listAllRanges(dual)]);
   assert.deepEqual(third, { nodeSubnet: "172.30.2.0/24", serviceSubnet: "fd00:10:128::/112", podSubnet: "fd00:10:246::/56" });
 });

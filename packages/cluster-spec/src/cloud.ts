@@ -1,4 +1,4 @@
-import { gatewayOf } from "./network.ts";
+import { getGateway } from "./network.ts";
 import { type CloudSpec, type ClusterSpec, SpecError } from "./spec.ts";
 
 const DEFAULT_ZONES = ["eu-1a", "eu-1b", "eu-1c"];
@@ -8,7 +8,7 @@ const DEFAULT_GROUPS = ["pool=0:5:small"];
 export const CLOUD_PORTS = { api: 8770, autoscaler: 8771 };
 
 /** The address (host:port) of the cloud API for nodes and pods. */
-export const cloudAddress = ({ network }: Pick<ClusterSpec, "network">): string => `${gatewayOf(network, "IPv4")}:${CLOUD_PORTS.api}`;
+export const cloudAddress = ({ network }: Pick<ClusterSpec, "network">): string => `${getGateway(network, "IPv4")}:${CLOUD_PORTS.api}`;
 
 /** The `cloud` field of a cluster file. */
 export interface CloudDoc {
@@ -21,7 +21,7 @@ export interface CloudDoc {
  * Applies defaults to a cloud spec. The region of zones such as eu-1a is eu-1.
  * @throws SpecError
  */
-export function cloudOf({ region, zones = DEFAULT_ZONES, nodeGroups }: Partial<CloudSpec>): CloudSpec {
+export function applyCloudDefaults({ region, zones = DEFAULT_ZONES, nodeGroups }: Partial<CloudSpec>): CloudSpec {
   const invalid = zones.find((zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i);
   if (invalid !== undefined) throw new SpecError(`--cloud: "${invalid}" is not a valid zone name; use distinct names such as eu-1a,eu-1b`);
   return { region: region ?? /^(.*\d)[a-z]$/.exec(zones[0]!)?.[1] ?? "region-1", zones, nodeGroups: nodeGroups ?? DEFAULT_GROUPS };
@@ -29,7 +29,7 @@ export function cloudOf({ region, zones = DEFAULT_ZONES, nodeGroups }: Partial<C
 
 /** Reads the field `cloud` of a cluster file. */
 export const cloudFrom = ({ region, zones, nodeGroups }: CloudDoc): CloudSpec =>
-  cloudOf({
+  applyCloudDefaults({
     ...(region ? { region } : {}),
     ...(zones ? { zones } : {}),
     ...(nodeGroups ? { nodeGroups: nodeGroups.map(({ name, min = 0, max, type = "small" }) => `${name}=${min}:${max}:${type}`) } : {}),

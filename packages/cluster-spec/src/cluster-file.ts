@@ -5,7 +5,7 @@ import { FieldErrors } from "@flotilla/api/field-error.ts";
 import type { HollowPool } from "@flotilla/api/hollow.ts";
 import { validateLabels } from "@flotilla/api/meta/validate.ts";
 import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
-import { familyOf, type IpFamily } from "@flotilla/base";
+import { getIpFamily, type IpFamily } from "@flotilla/base";
 import { endpointProblem, type TracingSettings } from "@flotilla/tracing/settings.ts";
 import type { NetworkOptions } from "./choose-network.ts";
 import { type CloudDoc, cloudFrom } from "./cloud.ts";
@@ -134,7 +134,7 @@ function networkOf({ ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>
   const specified: NetworkOptions = { ...(ipFamily ? { ipFamily } : {}) };
   for (const field of ["serviceSubnet", "podSubnet"] as const) {
     for (const cidr of texts[field]?.split(",") ?? []) {
-      const family = familyOf(cidr);
+      const family = getIpFamily(cidr);
       if (family === (ipFamily === "ipv6" ? "IPv6" : "IPv4")) specified[field] = cidr;
       else if (ipFamily === "dual") specified.ipv6 = { ...specified.ipv6, [field]: cidr };
       else errors.invalid(`networking.${field}`, cidr, `${family} ranges need ipFamily: dual or ${family.toLowerCase()}`);

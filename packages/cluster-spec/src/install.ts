@@ -11,7 +11,7 @@ export interface Install {
 }
 
 /** The directories with Node.js and the bundles. Components with a restricted file system need at least these. */
-export const installDirsOf = (install: Install): string[] => [...new Set([dirname(install.node), install.dist])];
+export const getInstallDirs = (install: Install): string[] => [...new Set([dirname(install.node), install.dist])];
 
 export const VERSION_TAG = "v0.1.0";
 /** The image in which the clients of chaos experiments run, unless they have their own. */
@@ -70,7 +70,7 @@ const HEAP_STEPS = [
 const MAX_HEAP_MB = 4096;
 
 function heapFlags(component: string, { factor = 1, youngMb = SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT } = {}): string[] {
-  const oldMb = Math.min((HEAP_MB[component] ?? HEAP_MB[bundleOf(component)] ?? 256) * factor, MAX_HEAP_MB);
+  const oldMb = Math.min((HEAP_MB[component] ?? HEAP_MB[getBundlePath(component)] ?? 256) * factor, MAX_HEAP_MB);
   return [`--max-semi-space-size=${youngMb}`, `--max-old-space-size=${oldMb}`];
 }
 
@@ -111,11 +111,11 @@ const BUNDLE: Record<string, string> = {
   "pod-network": "overlay",
 };
 
-export const bundleOf = (component: string): string => BUNDLE[component] ?? component;
+export const getBundlePath = (component: string): string => BUNDLE[component] ?? component;
 
 /** `node … <dist>/<component>.mjs`, with few helper threads and a small young generation, since dozens of these share one host. */
 export function nodeCommand(install: Install, component: string): string[] {
-  const bundle = bundleOf(component);
+  const bundle = getBundlePath(component);
   return [
     install.node,
     // Large enough for a component's startup allocations, which would otherwise be copied three times.

@@ -1,9 +1,9 @@
-import { familyOf, formatIp, parseIp } from "@flotilla/base";
-import { addressesOf, addressIn, type Network } from "./network.ts";
+import { formatIp, getIpFamily, parseIp } from "@flotilla/base";
+import { addressIn, getNodeAddresses, type Network } from "./network.ts";
 
 /** The first and the last address that Services of type LoadBalancer get, for each IP family of the cluster. */
 function rangesOf(network: Network): [first: string, last: string][] {
-  const [first, last] = [200, 250].map((n) => addressesOf(network, addressIn(network.nodeSubnet, n)));
+  const [first, last] = [200, 250].map((n) => getNodeAddresses(network, addressIn(network.nodeSubnet, n)));
   return first!.map((address, i) => [address, last![i]!]);
 }
 
@@ -28,7 +28,7 @@ export const loadBalancerRanges = (network: Network): string =>
  */
 export const localAddressCommands = (network: Network, device: string): string[] =>
   loadBalancerAddresses(network).map((address) =>
-    familyOf(address) === "IPv6"
+    getIpFamily(address) === "IPv6"
       ? `address replace ${address}/128 dev ${device} nodad preferred_lft 0`
       : `route replace local ${address} dev ${device}`,
   );

@@ -14,7 +14,7 @@ export const STAGING = ".staging";
 export const isWithin = (path: string, directory: string): boolean => path === directory || path.startsWith(`${directory}/`);
 
 /** Returns the host's path of a file that a component on the node calls `path`. The cluster's state has the same path for both. */
-export const hostPathOf = (layout: NodeLayout, path: string): string =>
+export const getHostPath = (layout: NodeLayout, path: string): string =>
   KUBERNETES_DIRECTORIES.some((directory) => isWithin(path, directory)) && !isWithin(path, join(layout.root, "../.."))
     ? join(layout.root, path)
     : path;

@@ -16,7 +16,7 @@ const MINIMUM: Record<Role, Required<NodeResources>> = {
 };
 
 /** Returns the resources of a node. An instance that the cloud has created has the size of its instance type instead. */
-export const resourcesOf = (spec: Pick<ClusterSpec, "nodeResources">, node: NodeSpec): NodeResources =>
+export const getResources = (spec: Pick<ClusterSpec, "nodeResources">, node: NodeSpec): NodeResources =>
   node.cloudManaged ? {} : { ...spec.nodeResources, ...node.resources };
 
 /** Applies the flags of a `flotilla up` to those of earlier ones. */

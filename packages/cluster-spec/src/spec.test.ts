@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addressesOf, DEFAULT_NETWORK, type Network } from "./network.ts";
-import { apiServiceAddress, type ClusterSpec, defaultNodes, dnsAddress, nodesOf, readSpec, validateSpec, withNode } from "./spec.ts";
+import { DEFAULT_NETWORK, getNodeAddresses, type Network } from "./network.ts";
+import { apiServiceAddress, type ClusterSpec, defaultNodes, dnsAddress, listNodes, readSpec, validateSpec, withNode } from "./spec.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
@@ -17,7 +17,7 @@ const SPEC: ClusterSpec = {
 
 test("nodes get sequential names and addresses; a new one takes the first free ones", () => {
   assert.deepEqual(
-    nodesOf(SPEC).map((m) => `${m.name} ${m.role} ${m.address}`),
+    listNodes(SPEC).map((m) => `${m.name} ${m.role} ${m.address}`),
     [
       "cp1 control-plane 172.30.0.11",
       "cp2 control-plane 172.30.0.12",
@@ -39,7 +39,7 @@ test("system Services have fixed offsets in the Service CIDR", () => {
 test("node addresses follow the cluster's IP families", () => {
   const [node] = SPEC.nodes;
   const ipv6 = { podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" };
-  const addresses = (network: Network) => addressesOf(network, node!.address);
+  const addresses = (network: Network) => getNodeAddresses(network, node!.address);
   assert.deepEqual(addresses(DEFAULT_NETWORK), ["172.30.0.11"]);
   assert.deepEqual(addresses({ ...DEFAULT_NETWORK, ipv6 }), ["172.30.0.11", "fd00:172:30::11"]);
   assert.deepEqual(addresses({ ...DEFAULT_NETWORK, ...ipv6 }), ["fd00:172:30::11"]);

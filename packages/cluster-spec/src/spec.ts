@@ -1,8 +1,8 @@
-import { type HollowPool, hollowNodesOf } from "@flotilla/api/hollow.ts";
+import { type HollowPool, listHollowNodes } from "@flotilla/api/hollow.ts";
 import type { TracingSettings } from "@flotilla/tracing/settings.ts";
 import { type Failover, failoverFlags } from "./failover.ts";
 import type { ComponentFlags } from "./flags.ts";
-import { addressesOf, addressIn, DEFAULT_NETWORK, familiesOf, type Network } from "./network.ts";
+import { addressIn, DEFAULT_NETWORK, getFamilies, getNodeAddresses, type Network } from "./network.ts";
 
 /** The container runtimes that a cluster can have. */
 export type Runtime = "docker" | "process" | "containerd";
@@ -83,7 +83,7 @@ export type Role = "control-plane" | "worker";
 export interface NodeSpec {
   name: string;
   role: Role;
-  /** Its IPv4 address in the node subnet. `addressesOf` returns the Node's addresses. */
+  /** Its IPv4 address in the node subnet. `getNodeAddresses` returns the Node's addresses. */
   address: string;
   /** Labels that the kubelet registers its node with, in addition to the label for the role. */
   labels?: Record<string, string>;
@@ -137,18 +137,18 @@ export function validateSpec(spec: ClusterSpec): void {
       `--name "${spec.name}": use up to 32 lower-case letters, digits and "-", beginning and ending with a letter or digit`,
     );
   }
-  checkCounts(controlPlanesOf(spec).length, workersOf(spec).length);
+  checkCounts(listControlPlanes(spec).length, listWorkers(spec).length);
   checkHollowNodes(spec);
 }
 
 function checkHollowNodes(spec: ClusterSpec): void {
-  const count = hollowCountOf(spec);
+  const count = getHollowCount(spec);
   if (count === 0) return;
   if (!(count > 0 && count <= MAX_HOLLOW_NODES)) throw new SpecError(`${count} hollow nodes: use 0 to ${MAX_HOLLOW_NODES} in all pools`);
   if (spec.cloud)
     throw new SpecError("hollow nodes can't be combined with --cloud, which would delete them because they have no instances");
   if (spec.federation) throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
-  if (familiesOf(spec.network).includes("IPv6")) throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
+  if (getFamilies(spec.network).includes("IPv6")) throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
   const renewalSeconds = nodeLeaseDurationSeconds(spec) / 4;
   if (count / renewalSeconds > MAX_RENEWALS_PER_SECOND) {
     const limit = Math.floor(MAX_RENEWALS_PER_SECOND * renewalSeconds);
@@ -157,7 +157,7 @@ function checkHollowNodes(spec: ClusterSpec): void {
     );
   }
   const real = new Set(spec.nodes.map(({ name }) => name));
-  const same = spec.hollowPools?.flatMap(hollowNodesOf).find(({ name }) => real.has(name));
+  const same = spec.hollowPools?.flatMap(listHollowNodes).find(({ name }) => real.has(name));
   if (same) throw new SpecError(`the node ${same.name} has the name of a node in the pool "${same.pool.name}"; rename one of them`);
 }
 
@@ -177,7 +177,7 @@ export const apiServiceAddress = (spec: ClusterSpec): string => addressIn(spec.n
 export const dnsAddress = (spec: ClusterSpec): string => addressIn(spec.network.serviceSubnet, 10);
 
 /** The node's primary InternalIP. */
-export const nodeAddress = (spec: ClusterSpec, node: NodeSpec): string => addressesOf(spec.network, node.address)[0]!;
+export const nodeAddress = (spec: ClusterSpec, node: NodeSpec): string => getNodeAddresses(spec.network, node.address)[0]!;
 
 const FIRST: Record<Role, { prefix: string; octet: number }> = {
   "control-plane": { prefix: "cp", octet: 11 },
@@ -215,23 +215,24 @@ export function defaultNodes(controlPlanes: number, workers: number): NodeSpec[]
   return roles.reduce<NodeSpec[]>((nodes, role) => withNode(nodes, role), []);
 }
 
-export const nodesOf = (spec: ClusterSpec): NodeSpec[] => spec.nodes;
-export const controlPlanesOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "control-plane");
-export const workersOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "worker");
+export const listNodes = (spec: ClusterSpec): NodeSpec[] => spec.nodes;
+export const listControlPlanes = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] =>
+  spec.nodes.filter(({ role }) => role === "control-plane");
+export const listWorkers = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "worker");
 
-export const hollowCountOf = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
+export const getHollowCount = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
   hollowPools.reduce((sum, { count }) => sum + count, 0);
 /** The duration of a node's lease. Hollow nodes need that of the kubelets, because the node lifecycle controller expects it. */
 export const nodeLeaseDurationSeconds = (spec: ClusterSpec): number =>
   Number({ ...failoverFlags(spec, "kubelet"), ...spec.flags.kubelet }["node-lease-duration-seconds"] ?? 40);
 /** The number of all nodes, real and hollow. */
-export const nodeCountOf = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): number => spec.nodes.length + hollowCountOf(spec);
+export const getNodeCount = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): number => spec.nodes.length + getHollowCount(spec);
 
 /** Summarizes the nodes: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {
   const count = (n: number, what: string) => `${n} ${what}${n === 1 ? "" : "s"}`;
-  const planes = controlPlanesOf(spec).length;
-  const workers = workersOf(spec).length;
+  const planes = listControlPlanes(spec).length;
+  const workers = listWorkers(spec).length;
   return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseClusterFile } from "./cluster-file.ts";
-import { DEFAULT_NETWORK, hostAddressOf } from "./network.ts";
+import { DEFAULT_NETWORK, getHostAddress } from "./network.ts";
 import { DEFAULT_TRACING, nodeTracing, requestedTracing } from "./tracing.ts";
 
 const fileWith = (text: string) => parseClusterFile(`kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n${text}`, "/");
@@ -21,5 +21,5 @@ test("an invalid endpoint is rejected", () => {
 });
 
 test("nodes reach a collector on the host at its address", () => {
-  assert.equal(nodeTracing({ tracing: DEFAULT_TRACING, network: DEFAULT_NETWORK })?.endpoint, `${hostAddressOf(DEFAULT_NETWORK)}:4317`);
+  assert.equal(nodeTracing({ tracing: DEFAULT_TRACING, network: DEFAULT_NETWORK })?.endpoint, `${getHostAddress(DEFAULT_NETWORK)}:4317`);
 });

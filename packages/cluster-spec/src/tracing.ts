@@ -4,7 +4,7 @@ import { endpointProblem, MILLION, type TracingSettings } from "@flotilla/tracin
 import { stringify } from "yaml";
 import type { ComponentName } from "./flags.ts";
 import type { NodeLayout } from "./layout.ts";
-import { HOST_NAME, hostAddressOf } from "./network.ts";
+import { getHostAddress, HOST_NAME } from "./network.ts";
 import { type ClusterSpec, SpecError } from "./spec.ts";
 
 type TracedSpec = Pick<ClusterSpec, "tracing" | "network" | "etcd">;
@@ -36,7 +36,7 @@ export const tracingFile = (layout: NodeLayout): string => join(layout.kubernete
 /** Returns the settings for the components, or undefined if tracing is off. The host's name becomes its address, which needs no DNS. */
 export function nodeTracing({ tracing, network }: TracedSpec): TracingSettings | undefined {
   if (!tracing?.endpoint.startsWith(`${HOST_NAME}:`)) return tracing;
-  return { ...tracing, endpoint: joinHostPort(hostAddressOf(network), Number(tracing.endpoint.split(":")[1])) };
+  return { ...tracing, endpoint: joinHostPort(getHostAddress(network), Number(tracing.endpoint.split(":")[1])) };
 }
 
 /** Returns the text of `tracingFile`. */

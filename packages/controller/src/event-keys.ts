@@ -1,4 +1,4 @@
-import { controllerOf, isOfType, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
+import { getControllerRef, isOfType, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import { type EventHandler, type Lister, objectKey } from "@flotilla/client";
 
 type Meta = Pick<KubeObject, "metadata">;
@@ -31,7 +31,7 @@ export const selfKey = ({ metadata }: Meta): string => objectKey(metadata);
 export const controllerKey =
   (type: ResourceType<unknown>) =>
   (object: Meta): string | undefined => {
-    const owner = controllerOf(object);
+    const owner = getControllerRef(object);
     return owner && isOfType(owner, type) ? objectKey({ namespace: object.metadata.namespace, name: owner.name }) : undefined;
   };
 
@@ -55,7 +55,7 @@ export const claimantKeys =
     adopts: (candidate: Stored<T>, object: Stored<O>) => boolean,
   ): KeysOf<O> =>
   (object) =>
-    controllerOf(object) ? controllerKey(type)(object) : keysInNamespace(lister, adopts)(object);
+    getControllerRef(object) ? controllerKey(type)(object) : keysInNamespace(lister, adopts)(object);
 
 /**
  * Turns a source's events into keys. An update also yields the keys for the object's previous state: if a pod gets another owner,

@@ -1,9 +1,9 @@
-import { apiVersionOf, controllerOf, type KubeObject, type OwnerReference, type ResourceType } from "@flotilla/api";
+import { getApiVersion, getControllerRef, type KubeObject, type OwnerReference, type ResourceType } from "@flotilla/api";
 
 /** Creates the owner reference that a controller sets on the objects it creates (metav1.NewControllerRef). */
 export function controllerRef(type: ResourceType<unknown>, owner: { metadata: { name?: string; uid?: string } }): OwnerReference {
   return {
-    apiVersion: apiVersionOf(type),
+    apiVersion: getApiVersion(type),
     kind: type.kind,
     name: owner.metadata.name ?? "",
     uid: owner.metadata.uid ?? "",
@@ -33,7 +33,7 @@ export function planClaims<T extends { metadata: KubeObject["metadata"] }>(
   const claims: Claims<T> = { owned: [], adopt: [], release: [] };
   const ownerTerminating = owner.metadata.deletionTimestamp !== undefined;
   for (const object of candidates) {
-    const controller = controllerOf(object);
+    const controller = getControllerRef(object);
     const fits = matches(object.metadata.labels);
     if (controller) {
       if (controller.uid !== owner.metadata.uid) continue;

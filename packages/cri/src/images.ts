@@ -40,7 +40,7 @@ export interface ProcessImage {
 export const ENTER_NODE = "enter-node";
 
 /** Returns the directories that make up the rootfs, topmost first. */
-export const rootfsLayersOf = (image: ProcessImage): readonly string[] => image.layers ?? [image.rootfs];
+export const getRootfsLayers = (image: ProcessImage): readonly string[] => image.layers ?? [image.rootfs];
 
 /** Whether this rootfs is the node's own file system. */
 export const isNodeRootfs = (layerDirs: readonly string[]): boolean => layerDirs.length === 1 && layerDirs[0] === "/";

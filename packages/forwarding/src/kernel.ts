@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { familyOf, hasErrorCode } from "@flotilla/base";
+import { getIpFamily, hasErrorCode } from "@flotilla/base";
 import { capture, run } from "@flotilla/process/command.ts";
 
 /**
@@ -13,13 +13,13 @@ export const ip = (address: string, ...lines: string[]): Promise<void> => ipBatc
 
 /** Like `ip`, but with a custom command line, such as one that enters a namespace first. */
 export async function ipBatch(command: readonly string[], address: string, lines: readonly string[]): Promise<void> {
-  await run([...command, familyOf(address) === "IPv6" ? "-6" : "-4", "-batch", "-"], { stdin: `${lines.join("\n")}\n` });
+  await run([...command, getIpFamily(address) === "IPv6" ? "-6" : "-4", "-batch", "-"], { stdin: `${lines.join("\n")}\n` });
 }
 
 /** Adds a local route for a CIDR, so that all of its addresses can be bound. */
 export async function makeLocal(range: string): Promise<void> {
   await ip(range, `route replace local ${range} dev lo`);
-  if (familyOf(range) === "IPv6") writeFileSync(IPV6_BINDING, "1");
+  if (getIpFamily(range) === "IPv6") writeFileSync(IPV6_BINDING, "1");
 }
 
 /** Applies an nft script atomically. Rejects with nft's error message. */

@@ -11,13 +11,13 @@ import {
   mapOf,
   objectType,
   opaque,
-  quantityOf,
   STRING,
   semver,
+  toQuantityValue,
   type Value,
 } from "@flotilla/cel";
 import { AUTHORIZER_LIBRARY } from "./authorizer.ts";
-import { type Compiled, compileTo, returnTypeOf } from "./policy.ts";
+import { type Compiled, compileTo, getReturnType } from "./policy.ts";
 
 export type Device = NonNullable<NonNullable<ResourceSlice["spec"]>["devices"]>[number];
 
@@ -40,7 +40,7 @@ const DEVICE = objectType("kubernetes.DRADevice", {
 export function compileDeviceSelector(expression: string): Compiled {
   const compiled = compileTo(expression, { device: DEVICE }, [], { binds: true });
   if ("error" in compiled) return compiled;
-  const type = returnTypeOf(compiled.program);
+  const type = getReturnType(compiled.program);
   return type === "bool" || type === "dyn" ? compiled : { expression, error: `must evaluate to bool or the unknown type, not ${type}` };
 }
 
@@ -76,7 +76,7 @@ export function deviceBindings(driver: string, { attributes = {}, capacity = {},
     device: {
       driver,
       attributes: grouped(attributes, attributeValue),
-      capacity: grouped(capacity, ({ value }) => quantityOf(String(value))),
+      capacity: grouped(capacity, ({ value }) => toQuantityValue(String(value))),
       allowMultipleAllocations: allowMultipleAllocations ?? false,
     },
   };

@@ -1,10 +1,10 @@
 /** Checks that arbitrary schemas and expressions are handled in bounded time, and that every rejection has a message. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type JsonSchema, structuralOf } from "@flotilla/api";
+import { buildStructural, type JsonSchema } from "@flotilla/api";
 import { compileWithCost, DYN } from "@flotilla/cel";
 import fc from "fast-check";
-import { builtinType, occurrencesMax, PolicyCompiler, typeOf } from "./index.ts";
+import { builtinType, occurrencesMax, PolicyCompiler, toCelType } from "./index.ts";
 
 const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
   fc.record(
@@ -41,9 +41,9 @@ const RULES = [
 test("every schema has a type and a size, and every rule on it has a cost or an error", () => {
   fc.assert(
     fc.property(anySchema, fc.constantFrom(...RULES), (schema, rule) => {
-      const structural = structuralOf(schema);
+      const structural = buildStructural(schema);
       assert.ok(occurrencesMax(structural) >= 1);
-      const self = typeOf(structural, true);
+      const self = toCelType(structural, true);
       if (!self) return;
       try {
         const { cost } = compileWithCost(rule, { variables: { self } }, "self");

@@ -43,7 +43,7 @@ const WEBHOOK_VARIABLES = (object: CelType): Record<string, CelType> => ({
 });
 
 /** Returns the name of the type to which an expression evaluates, as error messages write it. */
-export const returnTypeOf = ({ type }: Program): string => (type === NULL ? "null_type" : typeText(type));
+export const getReturnType = ({ type }: Program): string => (type === NULL ? "null_type" : typeText(type));
 
 /**
  * Compiles an expression and checks the type of its result.
@@ -57,7 +57,7 @@ export function compileTo(
 ): Compiled {
   try {
     const program = compile(expression, { variables, libraries: [AUTHORIZER_LIBRARY], ...options });
-    const found = returnTypeOf(program);
+    const found = getReturnType(program);
     if (expected.length === 0 || expected.includes(found)) return runnable(program);
     const types = expected.length === 1 ? expected[0] : `one of [${expected.join(" ")}]`;
     return { expression, error: `must evaluate to ${types} but got ${found}` };

@@ -32,7 +32,7 @@ const typeCache = new WeakMap<Structural, CelType | undefined>();
  * Returns a schema's type, or undefined if the schema says nothing about the value, so that rules cannot use it.
  * @param resource whether the schema belongs to a whole resource, which has apiVersion, kind and metadata
  */
-export function typeOf(schema: Structural, resource = false): CelType | undefined {
+export function toCelType(schema: Structural, resource = false): CelType | undefined {
   if (resource) return makeType(schema, true);
   if (!typeCache.has(schema)) typeCache.set(schema, makeType(schema, false));
   return typeCache.get(schema);
@@ -49,7 +49,7 @@ function baseType(schema: Structural, resource: boolean): CelType | undefined {
     case "object":
       return objectOf(schema, resource);
     case "array": {
-      const element = schema.items && typeOf(schema.items);
+      const element = schema.items && toCelType(schema.items);
       return element && atMost(listOf(element, schema.listType === "set" || schema.listType === "map"), itemsMax(schema));
     }
     case "string":
@@ -87,13 +87,13 @@ function describesResource({ properties }: Structural): boolean {
 
 function objectOf(schema: Structural, resource: boolean): CelType | undefined {
   if (typeof schema.additional === "object") {
-    const value = typeOf(schema.additional);
+    const value = toCelType(schema.additional);
     return value && atMost(mapOf(STRING, value), entriesMax(schema));
   }
   const fields = new Map<string, FieldType>();
   for (const [json, property] of schema.properties) {
     const name = escapedName(json);
-    const type = typeOf(property);
+    const type = toCelType(property);
     if (name !== undefined && type) fields.set(name, { type, json, nullIsAbsent: true });
   }
   if ((resource || schema.embedded) && !describesResource(schema))

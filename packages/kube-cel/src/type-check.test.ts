@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { structuralOf, type ValidatingAdmissionPolicy } from "@flotilla/api";
-import { builtinType, type Kinds, type KnownKind, typeCheck, typeOf } from "./index.ts";
+import { buildStructural, type ValidatingAdmissionPolicy } from "@flotilla/api";
+import { builtinType, type Kinds, type KnownKind, toCelType, typeCheck } from "./index.ts";
 
 const KINDS: Record<string, KnownKind> = {
   "apps/v1/deployments": { group: "apps", version: "v1", kind: "Deployment", type: builtinType("apps/v1.Deployment")! },
@@ -12,8 +12,8 @@ const KINDS: Record<string, KnownKind> = {
     group: "example.com",
     version: "v1",
     kind: "Thing",
-    type: typeOf(
-      structuralOf({
+    type: toCelType(
+      buildStructural({
         type: "object",
         properties: { spec: { type: "object", properties: { size: { type: "integer" }, "max-size": { type: "integer" } } } },
       }),

@@ -49,7 +49,7 @@ export async function mountImage(exec: Exec, image: string, target: string, opti
 }
 
 /** Returns the loop device through which an image is in use, such as "/dev/loop3". */
-export async function loopDeviceOf(exec: Exec, image: string): Promise<string | undefined> {
+export async function findLoopDevice(exec: Exec, image: string): Promise<string | undefined> {
   const [device] = (await exec("losetup", ["--associated", image, "--noheadings", "--output", "NAME"])).split("\n");
   return device?.trim() || undefined;
 }
@@ -57,7 +57,7 @@ export async function loopDeviceOf(exec: Exec, image: string): Promise<string | 
 /** Grows an image and its file system. Idempotent. If the image is mounted, the kernel requires CAP_SYS_RESOURCE. */
 export async function growImage(exec: Exec, image: string, sizeBytes: number): Promise<void> {
   if (statSync(image).size < imageSizeBytes(sizeBytes)) truncateSync(image, imageSizeBytes(sizeBytes));
-  const device = await loopDeviceOf(exec, image);
+  const device = await findLoopDevice(exec, image);
   if (device) {
     await exec("losetup", ["--set-capacity", device]);
     await exec("resize2fs", [device]);

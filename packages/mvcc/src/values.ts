@@ -251,4 +251,4 @@ export class Values {
 const bufferOver = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 
 /** Returns the bytes as text with one character for each byte. */
-export const textOf = (bytes: Uint8Array): Bytes => bufferOver(bytes).toString("latin1");
+export const toByteString = (bytes: Uint8Array): Bytes => bufferOver(bytes).toString("latin1");

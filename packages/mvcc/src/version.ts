@@ -1,5 +1,5 @@
 import type { Bytes } from "./types.ts";
-import { type Slab, textOf, type Values } from "./values.ts";
+import { type Slab, toByteString, type Values } from "./values.ts";
 
 const EMPTY = new Uint8Array(0);
 
@@ -54,7 +54,7 @@ export class Version implements VersionFields {
   }
 
   get value(): Bytes {
-    return textOf(this.bytes());
+    return toByteString(this.bytes());
   }
 
   /** Releases the value, which must not be read afterwards. */

@@ -7,7 +7,7 @@ import { loadArchive } from "./archive.ts";
 import { packDirectory } from "./pack-directory.ts";
 import { locate } from "./stack.ts";
 import { ImageStore } from "./store.ts";
-import { digestOf, imageOf, layerOf, type TestEntry } from "./testing/images.ts";
+import { computeDigest, createLayer, createTestImage, type TestEntry } from "./testing/images.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
 const dir = mkdtempSync(join(tmpdir(), "flotilla-archive-"));
@@ -15,14 +15,14 @@ after(() => rmSync(dir, { recursive: true, force: true }));
 
 const load = async (...entries: TestEntry[]) => {
   const file = join(dir, "archive.tar");
-  writeFileSync(file, await layerOf(...entries));
+  writeFileSync(file, await createLayer(...entries));
   return loadArchive(store, file, process.arch);
 };
 const store = new ImageStore(join(dir, "store"), {} as never);
 
 test("archives of docker save (with files or links) and OCI layouts become images", { skip }, async () => {
-  const layer = await layerOf(["app", "text"]);
-  const image = imageOf([layer], { Cmd: ["/app"] });
+  const layer = await createLayer(["app", "text"]);
+  const image = createTestImage([layer], { Cmd: ["/app"] });
   const blobs = [...image.blobs].map(([digest, data]): TestEntry => [`blobs/${digest.replace(":", "/")}`, data]);
   const saved = [{ Config: "c.json", RepoTags: ["docker.io/library/saved:1", "also"], Layers: ["b/layer.tar"] }];
   const loaded = await load(
@@ -36,8 +36,8 @@ test("archives of docker save (with files or links) and OCI layouts become image
     [["saved:1", image.id], ["also:latest", image.id]], // biome-ignore format: a table
   );
   const annotations = { "org.opencontainers.image.ref.name": "layout:2" };
-  const index = JSON.stringify({ manifests: [{ digest: digestOf(image.manifest), size: image.manifest.length, annotations }] });
-  const manifest: TestEntry = [`blobs/${digestOf(image.manifest).replace(":", "/")}`, image.manifest];
+  const index = JSON.stringify({ manifests: [{ digest: computeDigest(image.manifest), size: image.manifest.length, annotations }] });
+  const manifest: TestEntry = [`blobs/${computeDigest(image.manifest).replace(":", "/")}`, image.manifest];
   const [laidOut] = await load(["index.json", index], manifest, ...blobs);
   assert.deepEqual([laidOut!.name, laidOut!.config.cmd], ["layout:2", ["/app"]]);
   assert.equal(readFileSync(locate(store.layersOf(store.find("layout:2")!), "/app")!, "utf8"), "text");

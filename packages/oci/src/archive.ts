@@ -6,12 +6,12 @@ import { removeTree } from "@flotilla/process";
 import { openArchive } from "./decompress.ts";
 import { ImageError } from "./errors.ts";
 import { unpackLayer } from "./layer.ts";
-import { choosePlatform, parseImageConfig, parseManifest, platformOf } from "./manifest.ts";
+import { choosePlatform, getPlatform, parseImageConfig, parseManifest } from "./manifest.ts";
 import { unpackChecked } from "./pull.ts";
 import { canonicalName } from "./reference.ts";
 import { readTextIn } from "./stack.ts";
 import type { ImageStore, StoredImage } from "./store.ts";
-import { linksOf, lstatIfExists, resolveInside } from "./symlinks.ts";
+import { createLinkReader, lstatIfExists, resolveInside } from "./symlinks.ts";
 
 /** The size of the largest manifest or configuration that is read. */
 const MAX_TEXT_BYTES = 8 * 1024 * 1024;
@@ -94,7 +94,7 @@ function layoutImages(dir: string, arch: string, file: string, unnamed: string |
     const name = annotations?.["io.containerd.image.name"] ?? annotations?.["org.opencontainers.image.ref.name"] ?? unnamed;
     if (!name) throw new ImageError("invalid", `${file}: an image in it has no name (annotation org.opencontainers.image.ref.name)`);
     let parsed = parseManifest(read(dir, blob(digest)));
-    if (parsed.kind === "index") parsed = parseManifest(read(dir, blob(choosePlatform(parsed.manifests, platformOf(arch)).digest)));
+    if (parsed.kind === "index") parsed = parseManifest(read(dir, blob(choosePlatform(parsed.manifests, getPlatform(arch)).digest)));
     if (parsed.kind === "index") throw new ImageError("invalid", `${file}: an index of indexes`);
     const { config, layers } = parsed.manifest;
     return { names: [name], config: blob(config.digest), layers: layers.map((layer) => blob(layer.digest)) };
@@ -106,7 +106,7 @@ function layoutImages(dir: string, arch: string, file: string, unnamed: string |
  * duplicate layers as symlinks.
  */
 function pathInArchive(dir: string, path: string): string {
-  const file = join(dir, resolveInside(path, linksOf(dir)));
+  const file = join(dir, resolveInside(path, createLinkReader(dir)));
   if (!lstatIfExists(file)?.isFile()) throw new ImageError("invalid", `the archive has no ${path}`);
   return file;
 }

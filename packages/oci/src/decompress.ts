@@ -28,7 +28,7 @@ function into(source: Readable, transform: Transform): Readable {
 }
 
 /** Returns a stream with the same data, and a function for the digest of everything that was read from it. */
-export function hashed(source: Readable): { stream: Readable; digest: () => string } {
+export function hashStream(source: Readable): { stream: Readable; digest: () => string } {
   const hash = createHash("sha256");
   async function* through() {
     for await (const chunk of source) {

@@ -10,12 +10,12 @@ import { afterEach, beforeEach, test } from "node:test";
 import type { Clock } from "@flotilla/base";
 import { type Dial, dialDirectly } from "./dial.ts";
 import { unpackLayer } from "./layer.ts";
-import { proxiesOf } from "./proxy.ts";
+import { readProxies } from "./proxy.ts";
 import { pullImage } from "./pull.ts";
 import { ImageStore } from "./store.ts";
 import { HOSTILE_LAYERS } from "./testing/hostile-layers.ts";
 import { HOSTILE_REGISTRIES, OTHER, REGISTRY } from "./testing/hostile-registries.ts";
-import { imageOf, layerOf } from "./testing/images.ts";
+import { createLayer, createTestImage } from "./testing/images.ts";
 import { startRegistry } from "./testing/registry.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
@@ -63,7 +63,7 @@ function stateOutsideLayer(): unknown {
 for (const { name, entries, refused, shows } of HOSTILE_LAYERS) {
   test(`a layer can't escape its directory: ${name}`, { skip }, async () => {
     const before = stateOutsideLayer();
-    const archive = await layerOf(...entries(outside));
+    const archive = await createLayer(...entries(outside));
     const unpacking = unpackLayer(Readable.from([archive]), join(dir, "layer"));
     if (refused) await assert.rejects(unpacking, refused);
     else await unpacking;
@@ -80,14 +80,14 @@ for (const { name, entries, refused, shows } of HOSTILE_LAYERS) {
 for (const { name, misbehave, refused } of HOSTILE_REGISTRIES) {
   test(`a registry gets neither passwords nor connections: ${name}`, { skip }, async () => {
     const registry = await startRegistry();
-    const image = imageOf([await layerOf(["app", "text"])]);
+    const image = createTestImage([await createLayer(["app", "text"])]);
     registry.push("app:1", image);
     registry.misbehave = (request, response) => misbehave(request, response, image);
     const hosts = new Set<string>();
     const dial: Dial = (host, _port, secure) => {
       hosts.add(host);
       const [address, port] = registry.host.split(":");
-      return dialDirectly(proxiesOf({}))(address!, Number(port), secure);
+      return dialDirectly(readProxies({}))(address!, Number(port), secure);
     };
     const registriesFile = join(dir, "registries.yaml");
     writeFileSync(registriesFile, `mirrors: {${REGISTRY}: {endpoint: ["http://${REGISTRY}"]}}`);

@@ -88,7 +88,7 @@ function startTls(socket: Duplex, host: string, tls: TlsOptions): Promise<TLSSoc
 }
 
 /** Reads a short body as text. @throws TransientError if it is truncated, or longer than any manifest */
-export async function textOf({ body, url }: HttpResponse): Promise<string> {
+export async function readText({ body, url }: HttpResponse): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
   try {

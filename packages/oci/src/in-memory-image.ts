@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { pack } from "tar-stream";
-import { platformOf } from "./manifest.ts";
+import { getPlatform } from "./manifest.ts";
 
 /** An image in memory. Its manifest, its configuration and its layer are blobs, whose names are their digests. */
 export interface InMemoryImage {
@@ -28,7 +28,7 @@ export async function imageFromBinary(entrypoint: readonly [string, ...string[]]
   };
   const layerEntry = add(`${OCI}.layer.v1.tar`, layer);
   const settings = {
-    ...platformOf(arch),
+    ...getPlatform(arch),
     config: { Entrypoint: entrypoint },
     rootfs: { type: "layers", diff_ids: [layerEntry.digest] },
   };

@@ -6,7 +6,7 @@ export { ImageError, type ImageErrorKind } from "./errors.ts";
 export { collectByDiskUse, DEFAULT_IMAGE_GC_POLICY, type ImageGCPolicy, prune } from "./image-gc.ts";
 export { imageFromBinary } from "./in-memory-image.ts";
 export { MIRROR_TOKEN_HEADER, serveMirror } from "./mirror.ts";
-export { type Proxies, proxiesOf } from "./proxy.ts";
+export { type Proxies, readProxies } from "./proxy.ts";
 export { type PullConfig, type PullProgress, pullImage } from "./pull.ts";
 export { canonicalName, parseImageReference } from "./reference.ts";
 export { locate, resolveIn } from "./stack.ts";

@@ -16,7 +16,7 @@ const MAX_NAME_BYTES = 255;
 const MAX_PATH_BYTES = 4096;
 
 /** Classifies an entry. Its path is absolute within the image. @throws ImageError if the path escapes the image */
-export function roleOf(name: string): EntryRole {
+export function classifyEntry(name: string): EntryRole {
   const path = pathInside(name);
   const at = path.lastIndexOf("/");
   const base = path.slice(at + 1);

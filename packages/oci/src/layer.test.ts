@@ -19,7 +19,7 @@ import { copyStack } from "./copy.ts";
 import { UNPACK_LIMITS, unpackLayer } from "./layer.ts";
 import { locate, namesIn, resolveIn } from "./stack.ts";
 import { ImageStore } from "./store.ts";
-import { digestOf, layerOf, type TestEntry } from "./testing/images.ts";
+import { computeDigest, createLayer, type TestEntry } from "./testing/images.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
 let dir: string;
@@ -30,7 +30,7 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const unpack = async (entries: TestEntry[], limits = UNPACK_LIMITS) =>
-  unpackLayer(Readable.from([await layerOf(...entries)]), join(dir, "layer"), limits);
+  unpackLayer(Readable.from([await createLayer(...entries)]), join(dir, "layer"), limits);
 const at = (path: string) => join(dir, "layer", path);
 
 test("unpacked files have the owners, permissions, times and links of the archive", { skip }, async () => {
@@ -86,12 +86,12 @@ test("unpacking stops before an archive fills the disk", { skip }, async () => {
 test("stacked layers show replaced files, and hide deleted files and the contents of opaque directories", { skip }, async () => {
   const store = new ImageStore(join(dir, "store"), {} as never);
   const layers = [
-    await layerOf(["a/old", "1"], ["a/keep", "1"], ["etc/x/deep", "1"], ["etc/x/deeper/y", "1"], ["d/inside", "1"]),
-    await layerOf(["a/.wh.old"], ["etc/x/new", "2"], ["etc/x/.wh..wh..opq"], [".wh.d"], ["d/other", "2"]),
-    await layerOf([{ name: "link", type: "symlink", linkname: "/etc/x/../x" }]),
+    await createLayer(["a/old", "1"], ["a/keep", "1"], ["etc/x/deep", "1"], ["etc/x/deeper/y", "1"], ["d/inside", "1"]),
+    await createLayer(["a/.wh.old"], ["etc/x/new", "2"], ["etc/x/.wh..wh..opq"], [".wh.d"], ["d/other", "2"]),
+    await createLayer([{ name: "link", type: "symlink", linkname: "/etc/x/../x" }]),
   ];
-  for (const layer of layers) await store.ensureLayer(digestOf(layer), (dir) => unpackLayer(Readable.from([layer]), dir));
-  const { stack } = store.stackOf([...layers, layers[0]!].slice(0, 3).map(digestOf));
+  for (const layer of layers) await store.ensureLayer(computeDigest(layer), (dir) => unpackLayer(Readable.from([layer]), dir));
+  const { stack } = store.stackOf([...layers, layers[0]!].slice(0, 3).map(computeDigest));
   const tree = stack.map((name) => join(store.dir, "layers", name));
   assert.deepEqual([namesIn(tree, "/").sort(), namesIn(tree, "/a"), namesIn(tree, "/etc/x"), namesIn(tree, "/d")], [
     ["a", "d", "etc", "link"], ["keep"], ["new"], ["other"],

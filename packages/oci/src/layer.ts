@@ -7,9 +7,9 @@ import { pipeline } from "node:stream/promises";
 import { extract, type Header } from "tar-stream";
 import { capabilityText, setCapabilities } from "./capabilities.ts";
 import { ImageError } from "./errors.ts";
-import { pathInside, roleOf } from "./layer-rules.ts";
+import { classifyEntry, pathInside } from "./layer-rules.ts";
 import { Owners } from "./owners.ts";
-import { linksOf, lstatIfExists, realDirChecker, resolveInside } from "./symlinks.ts";
+import { createLinkReader, lstatIfExists, realDirChecker, resolveInside } from "./symlinks.ts";
 
 /** Limits for unpacking, so that a hostile or oversized archive can't fill the disk. */
 export interface UnpackLimits {
@@ -82,7 +82,7 @@ class Unpacker {
   constructor(root: string, limits: UnpackLimits) {
     this.root = root;
     this.limits = limits;
-    this.linkOf = linksOf(root);
+    this.linkOf = createLinkReader(root);
     this.whiteout = `${root}.whiteout`;
   }
 
@@ -90,7 +90,7 @@ class Unpacker {
     const { header } = entry;
     if (++this.entries > this.limits.maxEntries) throw new ImageError("invalid", `a layer has more than ${this.limits.maxEntries} files`);
     this.checkSpace(0);
-    const role = roleOf(header.name);
+    const role = classifyEntry(header.name);
     if (role.kind === "opaque") this.opaque.add(this.resolve(role.dir));
     if (role.kind === "whiteout") this.addWhiteout(role.path);
     if (role.kind === "file") await this.addFile(role.path, header, entry);

@@ -69,7 +69,7 @@ export function parseManifest(text: string): { kind: "manifest"; manifest: Manif
 }
 
 /** Returns the media type of a manifest or an index. OCI's are allowed to leave it out. @throws ImageError */
-export function mediaTypeOf(text: string): string {
+export function getMediaType(text: string): string {
   const { mediaType, manifests } = parseObject(text, "manifest");
   return typeof mediaType === "string" ? mediaType : manifests ? INDEX_TYPES[0] : MANIFEST_TYPES[0];
 }
@@ -110,7 +110,7 @@ export function parseImageConfig(text: string): ImageConfig & Platform {
 }
 
 /** @param arch the CPU architecture, as in `process.arch` */
-export const platformOf = (arch: string): Platform => ({ os: "linux", architecture: goArchitecture(arch) });
+export const getPlatform = (arch: string): Platform => ({ os: "linux", architecture: goArchitecture(arch) });
 
 const asString = (value: unknown): string => (typeof value === "string" ? value : "");
 const asStrings = (value: unknown): string[] => (Array.isArray(value) ? value.filter((v) => typeof v === "string") : []);

@@ -7,8 +7,8 @@ import { after, before, beforeEach, test } from "node:test";
 import { dialDirectly } from "./dial.ts";
 import { imageFromBinary } from "./in-memory-image.ts";
 import { MIRROR_TOKEN_HEADER, serveMirror } from "./mirror.ts";
-import { proxiesOf } from "./proxy.ts";
-import { digestOf, imageOf, layerOf } from "./testing/images.ts";
+import { readProxies } from "./proxy.ts";
+import { computeDigest, createLayer, createTestImage } from "./testing/images.ts";
 import { startRegistry, type TestRegistry } from "./testing/registry.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "flotilla-mirror-"));
@@ -19,7 +19,7 @@ before(async () => {
   registry = await startRegistry();
   const config = { registriesFile: join(dir, "registries.yaml"), dockerConfigFile: "" };
   const images = new Map([["made.example/pause", await imageFromBinary(["/pause"], Buffer.from("program"), process.arch)]]);
-  mirror = serveMirror({ dial: dialDirectly(proxiesOf({})), token: TOKEN, config, builtin: images });
+  mirror = serveMirror({ dial: dialDirectly(readProxies({})), token: TOKEN, config, builtin: images });
   await new Promise<void>((resolve) => mirror.listen(0, "127.0.0.1", resolve));
 });
 after(() => {
@@ -36,13 +36,13 @@ const get = (path: string, init: RequestInit = {}, ns = registry.host) =>
   });
 
 test("a client without the token gets nothing, not even from the cache, and no registry is contacted for it", async () => {
-  const image = imageOf([await layerOf(["private"])]);
+  const image = createTestImage([await createLayer(["private"])]);
   registry.push("private:1", image);
   const { url, status } = await get("private/manifests/1");
   assert.equal(status, 200);
   registry.requests.length = 0;
 
-  for (const path of ["manifests/1", `manifests/${digestOf(image.manifest)}`, `blobs/${image.id}`]) {
+  for (const path of ["manifests/1", `manifests/${computeDigest(image.manifest)}`, `blobs/${image.id}`]) {
     assert.equal((await fetch(url.replace("manifests/1", path))).status, 403);
     assert.equal((await get(`private/${path}`, { headers: { [MIRROR_TOKEN_HEADER]: "wrong" } })).status, 403);
   }
@@ -50,10 +50,10 @@ test("a client without the token gets nothing, not even from the cache, and no r
 });
 
 test("manifests and blobs are proxied from the upstream registry, and a manifest is fetched only once", async () => {
-  const image = imageOf([await layerOf(["bin/sh", "shell"])]);
+  const image = createTestImage([await createLayer(["bin/sh", "shell"])]);
   registry.push("web:1", image);
   const head = await get("web/manifests/1", { method: "HEAD" });
-  const digest = digestOf(image.manifest);
+  const digest = computeDigest(image.manifest);
   assert.deepEqual([head.status, head.headers.get("docker-content-digest")], [200, digest]);
   assert.equal(head.headers.get("content-type"), "application/vnd.oci.image.manifest.v1+json");
   assert.equal(await (await get(`web/manifests/${digest}`)).text(), image.manifest);
@@ -66,7 +66,7 @@ test("manifests and blobs are proxied from the upstream registry, and a manifest
 test("a missing image is 404", async () => assert.equal((await get("none/manifests/1")).status, 404));
 
 test("credentials are requested only if the upstream registry requires them", async () => {
-  registry.push("secret:1", imageOf([await layerOf(["a"])]));
+  registry.push("secret:1", createTestImage([await createLayer(["a"])]));
   registry.login = { kind: "basic", user: "me:word" };
   const refused = await get("secret/manifests/1");
   assert.deepEqual([refused.status, refused.headers.get("www-authenticate")], [401, 'Basic realm="registry"']);
@@ -83,7 +83,7 @@ test("an image that no registry has is served with its layer", async () => {
 
 test("a dead mirror fails over to the next one, and changes to registries.yaml apply immediately", async () => {
   const mirrors = [await startRegistry(), await startRegistry()];
-  const image = imageOf([await layerOf(["bin/sh", "shell"])]);
+  const image = createTestImage([await createLayer(["bin/sh", "shell"])]);
   for (const one of mirrors) one.push("app:1", image);
   const use = (...order: TestRegistry[]) =>
     writeFileSync(

@@ -5,10 +5,10 @@ import type { Dial } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
 import { ImageError } from "./errors.ts";
 import type { InMemoryImage } from "./in-memory-image.ts";
-import { mediaTypeOf } from "./manifest.ts";
+import { getMediaType } from "./manifest.ts";
 import type { PullConfig } from "./pull.ts";
 import { fullName, type ImageReference } from "./reference.ts";
-import { dockerCredentials, endpointsOf, readRegistries } from "./registries.ts";
+import { dockerCredentials, getEndpoints, readRegistries } from "./registries.ts";
 import { Repository } from "./registry.ts";
 
 export interface MirrorOptions {
@@ -56,7 +56,7 @@ export function serveMirror(options: MirrorOptions): Server {
       }
     }
     const credentials = clientCredentials ?? (await dockerCredentials(options.config.dockerConfigFile, fullName(reference)));
-    const endpoints = endpointsOf(reference.registry, registries, credentials);
+    const endpoints = getEndpoints(reference.registry, registries, credentials);
     let failure: unknown;
     for (const endpoint of endpoints) {
       const repository = new Repository(options.dial, endpoint, reference);
@@ -90,7 +90,7 @@ export function serveMirror(options: MirrorOptions): Server {
       const text = manifests.get(name) ?? (await withRepository(reference, clientCredentials, (from) => from.manifest(name))).text;
       const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
       cache(manifests, digest, text);
-      return send(request, response, mediaTypeOf(text), digest, Buffer.from(text));
+      return send(request, response, getMediaType(text), digest, Buffer.from(text));
     }
     const offset = Number(/^bytes=(\d+)-/.exec(request.headers.range ?? "")?.[1] ?? 0);
     const reply = await withRepository(reference, clientCredentials, (from) => from.blob(name, offset));

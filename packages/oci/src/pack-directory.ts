@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { removeTree } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
-import { platformOf } from "./manifest.ts";
+import { getPlatform } from "./manifest.ts";
 
 export interface DirectoryImage {
   name: string;
@@ -32,7 +32,7 @@ export async function packImages(dir: string, images: readonly DirectoryImage[],
     const entries = images.map(({ name, entrypoint, cmd, env }, i) => {
       const Config = `config-${i}.json`;
       const settings = { Entrypoint: entrypoint, Cmd: cmd, Env: Object.entries(env).map(([key, value]) => `${key}=${value}`) };
-      write(Config, { ...platformOf(arch), config: settings, rootfs });
+      write(Config, { ...getPlatform(arch), config: settings, rootfs });
       return { Config, RepoTags: [name], Layers: [LAYER] };
     });
     write("manifest.json", entries);

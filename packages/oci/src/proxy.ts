@@ -12,7 +12,7 @@ export interface Proxies {
 }
 
 /** Reads the environment variables, whose names may also be in lower case. */
-export function proxiesOf(env: Readonly<Record<string, string | undefined>>): Proxies {
+export function readProxies(env: Readonly<Record<string, string | undefined>>): Proxies {
   const value = (name: string) => env[name] || env[name.toLowerCase()] || "";
   return { https: value("HTTPS_PROXY"), http: value("HTTP_PROXY"), no: value("NO_PROXY") };
 }

@@ -8,11 +8,11 @@ import type { Clock } from "@flotilla/base";
 import { dialDirectly, dialThrough, serveDial, untilAborted } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
 import { collectByDiskUse, prune } from "./image-gc.ts";
-import { proxiesOf } from "./proxy.ts";
+import { readProxies } from "./proxy.ts";
 import { pullImage } from "./pull.ts";
 import { locate } from "./stack.ts";
 import { ImageStore } from "./store.ts";
-import { digestOf, imageOf, layerOf } from "./testing/images.ts";
+import { computeDigest, createLayer, createTestImage } from "./testing/images.ts";
 import { startRegistry, type TestRegistry } from "./testing/registry.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
@@ -26,7 +26,7 @@ const clock: Clock = {
   },
   setInterval: () => ({ cancel: () => {} }),
 };
-const dial = dialDirectly(proxiesOf({}));
+const dial = dialDirectly(readProxies({}));
 
 let dir: string;
 let registry: TestRegistry;
@@ -50,34 +50,34 @@ const login = (username: string, password: string): Credentials => ({ username, 
 const count = (pattern: RegExp) => registry.requests.filter((request) => pattern.test(request)).length;
 
 test("the image for this platform is chosen from an index, and its unpacked layers are shared with the next image", { skip }, async () => {
-  const base = await layerOf(["bin/sh", "shell"]);
-  const native = imageOf([base, await layerOf(["app", "one"])], { Entrypoint: ["/app"], User: "7", StopSignal: "SIGQUIT" });
-  const foreign = imageOf([await layerOf(["x"])], {}, { architecture: "s390x" });
+  const base = await createLayer(["bin/sh", "shell"]);
+  const native = createTestImage([base, await createLayer(["app", "one"])], { Entrypoint: ["/app"], User: "7", StopSignal: "SIGQUIT" });
+  const foreign = createTestImage([await createLayer(["x"])], {}, { architecture: "s390x" });
   for (const image of [native, foreign]) registry.push("web:part", image);
   const entry = (image: typeof native, architecture: string) => ({
-    digest: digestOf(image.manifest),
+    digest: computeDigest(image.manifest),
     size: image.manifest.length,
     platform: { os: "linux", architecture },
   });
   const index = JSON.stringify({ manifests: [entry(foreign, "s390x"), entry(native, process.arch === "x64" ? "amd64" : process.arch)] });
   registry.pushText("web:1", index);
   const image = await pull("web:1");
-  assert.deepEqual([image.id, image.repoDigest], [native.id, `${registry.host}/web@${digestOf(index)}`]);
+  assert.deepEqual([image.id, image.repoDigest], [native.id, `${registry.host}/web@${computeDigest(index)}`]);
   assert.deepEqual([image.config.entrypoint, image.config.user, image.config.stopSignal, image.sizeBytes], [["/app"], "7", "SIGQUIT", 8]);
   assert.equal(readFileSync(locate(store.layersOf(image), "/bin/sh")!, "utf8"), "shell");
   const seen = count(/blobs/);
   await pull("web:1");
   assert.equal(count(/blobs/), seen, "an unchanged image costs one request");
-  registry.push("other:1", imageOf([base, await layerOf(["app", "two"])], {}, { compress: zstdCompressSync }));
+  registry.push("other:1", createTestImage([base, await createLayer(["app", "two"])], {}, { compress: zstdCompressSync }));
   await pull("other:1");
   assert.equal(count(/blobs/), seen + 2, "its configuration and one layer");
   assert.equal(store.find(image.repoDigest)?.id, native.id);
 });
 
 test("concurrent pulls download each layer once", { skip }, async () => {
-  registry.push("busy:1", imageOf([await layerOf(["a", "1"]), await layerOf(["b", "2"])]));
+  registry.push("busy:1", createTestImage([await createLayer(["a", "1"]), await createLayer(["b", "2"])]));
   await Promise.all([1, 2, 3].map(() => pull("busy:1")));
-  const layers = imageOf([await layerOf(["a", "1"]), await layerOf(["b", "2"])])
+  const layers = createTestImage([await createLayer(["a", "1"]), await createLayer(["b", "2"])])
     .manifest.match(/sha256:[0-9a-f]{64}/g)!
     .slice(1);
   for (const digest of layers) assert.equal(count(new RegExp(digest)), 1);
@@ -85,7 +85,7 @@ test("concurrent pulls download each layer once", { skip }, async () => {
 
 for (const kind of ["basic", "token"] as const) {
   test(`credentials by ${kind} come from a pull secret or from docker login`, { skip }, async () => {
-    registry.push("private:1", imageOf([await layerOf(["a"])]));
+    registry.push("private:1", createTestImage([await createLayer(["a"])]));
     registry.login = { kind, user: "me:pass" };
     await assert.rejects(pull("private:1"), { message: /failed to authorize|pull access denied/ });
     await assert.rejects(pull("private:1", login("me", "wrong")), { message: /failed to authorize|pull access denied/ });
@@ -98,7 +98,7 @@ for (const kind of ["basic", "token"] as const) {
 
 test("a blob on another host is fetched without the registry's credentials", { skip }, async () => {
   const elsewhere = await startRegistry();
-  const image = imageOf([await layerOf(["a"])]);
+  const image = createTestImage([await createLayer(["a"])]);
   registry.push("cdn:1", image);
   elsewhere.push("cdn:1", image);
   registry.login = { kind: "token", user: "me:pass" };
@@ -115,7 +115,7 @@ test("a blob on another host is fetched without the registry's credentials", { s
 
 test("an interrupted download is resumed", { skip }, async () => {
   const noise = Buffer.from(Array.from({ length: 300_000 }, (_, i) => (i * i * 31) % 251));
-  const image = imageOf([await layerOf(["noise", noise])], {}, { compress: (data) => data });
+  const image = createTestImage([await createLayer(["noise", noise])], {}, { compress: (data) => data });
   registry.push("big:1", image);
   const [, digest = ""] = image.manifest.match(/sha256:[0-9a-f]{64}/g)!;
   const ranges: (string | undefined)[] = [];
@@ -134,8 +134,8 @@ test("an interrupted download is resumed", { skip }, async () => {
 });
 
 test("invalid registry responses cause clear errors and leave no layer behind", { skip }, async () => {
-  const good = await layerOf(["a", "1"]);
-  const image = imageOf([good]);
+  const good = await createLayer(["a", "1"]);
+  const image = createTestImage([good]);
   const blob = [...image.blobs.keys()].at(-1)!;
   const broken = (change: (data: Buffer) => Buffer) => ({
     ...image,
@@ -151,8 +151,8 @@ test("invalid registry responses cause clear errors and leave no layer behind", 
     broken((data) => Buffer.concat([data, data])),
   );
   await assert.rejects(pull("long:1"), { message: /is larger than the \d+ bytes it should have/ });
-  const lying = JSON.stringify({ architecture: "", rootfs: { diff_ids: [digestOf("other")] } });
-  const config = { digest: digestOf(lying), size: lying.length };
+  const lying = JSON.stringify({ architecture: "", rootfs: { diff_ids: [computeDigest("other")] } });
+  const config = { digest: computeDigest(lying), size: lying.length };
   const manifest = JSON.stringify({ ...JSON.parse(image.manifest), config });
   registry.push("lying:1", { ...image, manifest, blobs: new Map(image.blobs).set(config.digest, Buffer.from(lying)) });
   await assert.rejects(pull("lying:1"), { message: /wrong diff id sha256:/ });
@@ -164,7 +164,7 @@ test("invalid registry responses cause clear errors and leave no layer behind", 
 });
 
 test("a request is retried if the registry is busy", { skip }, async () => {
-  registry.push("busy:2", imageOf([await layerOf(["a"])]));
+  registry.push("busy:2", createTestImage([await createLayer(["a"])]));
   let rejections = 2;
   registry.misbehave = (_request, response) => {
     if (rejections-- <= 0) return false;
@@ -175,7 +175,7 @@ test("a request is retried if the registry is busy", { skip }, async () => {
 });
 
 test("a canceled pull closes its connections and opens no new ones", { skip }, async () => {
-  registry.push("slow:1", imageOf([await layerOf(["a"])]));
+  registry.push("slow:1", createTestImage([await createLayer(["a"])]));
   const requested = Promise.withResolvers<void>();
   const closed = Promise.withResolvers<void>();
   registry.misbehave = (request, response) => {
@@ -195,7 +195,7 @@ test("a canceled pull closes its connections and opens no new ones", { skip }, a
 });
 
 test("connections can be made by another process on a unix socket", { skip }, async () => {
-  registry.push("far:1", imageOf([await layerOf(["a"])]));
+  registry.push("far:1", createTestImage([await createLayer(["a"])]));
   const socket = join(dir, "dial.sock");
   const server = serveDial(dial);
   await new Promise<void>((resolve) => server.listen(socket, resolve));
@@ -205,8 +205,8 @@ test("connections can be made by another process on a unix socket", { skip }, as
 });
 
 test("images in use are kept, and others are removed, least recently used first, until enough space is free", { skip }, async () => {
-  const base = await layerOf(["base", "x"]);
-  for (const name of ["one", "two", "three"]) registry.push(`${name}:1`, imageOf([base, await layerOf([name, name])]));
+  const base = await createLayer(["base", "x"]);
+  for (const name of ["one", "two", "three"]) registry.push(`${name}:1`, createTestImage([base, await createLayer([name, name])]));
   const one = await pull("one:1");
   const two = await pull("two:1");
   const three = await pull("three:1");
@@ -226,7 +226,7 @@ test("images in use are kept, and others are removed, least recently used first,
 });
 
 test("a mirror can rewrite image names, and the configuration for * applies to all registries", { skip }, async () => {
-  registry.push("proxy/hub/library/web:1", imageOf([await layerOf(["a"])]));
+  registry.push("proxy/hub/library/web:1", createTestImage([await createLayer(["a"])]));
   registry.login = { kind: "basic", user: "me:word" };
   const file = (endpoint: string, rewrite: string) => `
 mirrors: { hub.example: { endpoint: ["${endpoint}"], rewrite: { ${rewrite} } } }

@@ -1,16 +1,16 @@
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { type Clock, zip } from "@flotilla/base";
-import { hashed, openArchive } from "./decompress.ts";
+import { hashStream, openArchive } from "./decompress.ts";
 import type { Dial } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
 import { download } from "./download.ts";
 import { ImageError, TransientError } from "./errors.ts";
-import { textOf } from "./http.ts";
+import { readText } from "./http.ts";
 import { type Unpacked, unpackLayer } from "./layer.ts";
-import { choosePlatform, type Descriptor, type Manifest, parseImageConfig, parseManifest, platformOf } from "./manifest.ts";
+import { choosePlatform, type Descriptor, getPlatform, type Manifest, parseImageConfig, parseManifest } from "./manifest.ts";
 import { canonicalName, familiarName, fullName, type ImageReference, parseImageReference } from "./reference.ts";
-import { dockerCredentials, type Endpoint, endpointsOf, readRegistries } from "./registries.ts";
+import { dockerCredentials, type Endpoint, getEndpoints, readRegistries } from "./registries.ts";
 import { Repository } from "./registry.ts";
 import { retrying } from "./retry.ts";
 import type { ImageStore, StoredImage } from "./store.ts";
@@ -55,7 +55,7 @@ export async function pullImage(
   try {
     const registries = readRegistries(config.registriesFile);
     const auth = credentials ?? (await dockerCredentials(config.dockerConfigFile, image));
-    const endpoints = endpointsOf(reference.registry, registries, auth);
+    const endpoints = getEndpoints(reference.registry, registries, auth);
     const found = await resolve(deps, endpoints, reference);
     const repoDigest = `${familiarName(reference)}@${found.digest}`;
     const before = store.find(image);
@@ -112,7 +112,7 @@ async function fetchImage(
   { image, repository, text, repoDigest }: Found & { image: string; repoDigest: string },
   onProgress: (progress: PullProgress) => void,
 ): Promise<StoredImage> {
-  const platform = platformOf(config.arch);
+  const platform = getPlatform(config.arch);
   const manifest = await manifestFor(clock, repository, text, platform);
   const settings = parseImageConfig(await configText(clock, repository, manifest.config));
   if (settings.architecture && settings.architecture !== platform.architecture) {
@@ -153,7 +153,7 @@ async function fetchImage(
 
 /** Unpacks the blob of a layer, and checks the digest of the uncompressed archive (`diffId`). @throws ImageError */
 export async function unpackChecked(file: string, diffId: string, dir: string): Promise<Unpacked> {
-  const { stream, digest } = hashed(await openArchive(file));
+  const { stream, digest } = hashStream(await openArchive(file));
   let unpacked: Unpacked;
   try {
     unpacked = await unpackLayer(stream, dir);
@@ -170,7 +170,7 @@ async function manifestFor(
   clock: Clock,
   repository: Repository,
   first: string,
-  platform: ReturnType<typeof platformOf>,
+  platform: ReturnType<typeof getPlatform>,
 ): Promise<Manifest> {
   let text = first;
   for (let depth = 0; depth < MAX_INDEX_DEPTH; depth++) {
@@ -185,7 +185,7 @@ async function manifestFor(
 function configText(clock: Clock, repository: Repository, { digest, size }: Descriptor): Promise<string> {
   if (size > MAX_CONFIG_BYTES) throw new ImageError("invalid", `the image configuration has ${size} bytes`);
   return retrying(clock, MAX_MANIFEST_ATTEMPTS, async () => {
-    const text = await textOf(await repository.blob(digest, 0));
+    const text = await readText(await repository.blob(digest, 0));
     const found = `sha256:${createHash("sha256").update(text).digest("hex")}`;
     if (found === digest) return text;
     if (Buffer.byteLength(text) < size) throw new TransientError(`failed to copy ${digest}: unexpected EOF`);

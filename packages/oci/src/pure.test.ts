@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { capabilityText } from "./capabilities.ts";
 import { parseChallenges } from "./challenge.ts";
-import { pathInside, roleOf } from "./layer-rules.ts";
-import { choosePlatform, parseImageConfig, parseManifest, platformOf } from "./manifest.ts";
+import { classifyEntry, pathInside } from "./layer-rules.ts";
+import { choosePlatform, getPlatform, parseImageConfig, parseManifest } from "./manifest.ts";
 import { proxyFor } from "./proxy.ts";
 import { canonicalName, fullName, parseImageReference } from "./reference.ts";
-import { endpointsOf, parseRegistries } from "./registries.ts";
+import { getEndpoints, parseRegistries } from "./registries.ts";
 
 const DIGEST = `sha256:${"a".repeat(64)}`;
 
@@ -42,10 +42,10 @@ test("paths in a layer stay inside of the image, and whiteouts are recognized", 
     [".wh..wh..opq", { kind: "opaque", dir: "/" }],
     [".wh..wh.plnk", { kind: "ignored" }],
   ] as const) {
-    assert.deepEqual(roleOf(name), role, name);
+    assert.deepEqual(classifyEntry(name), role, name);
   }
   for (const name of ["../x", "a/../../x", "a/.wh...", "a/.wh.."])
-    assert.throws(() => roleOf(name), /outside of the image|invalid whiteout/, name);
+    assert.throws(() => classifyEntry(name), /outside of the image|invalid whiteout/, name);
   assert.throws(() => pathInside("x".repeat(256)), /not a valid path/);
 });
 
@@ -62,10 +62,10 @@ test("the lowest variant for the host's platform is chosen from an index", () =>
     entry("amd64"),
     entry("amd64", "", "windows"),
   ];
-  assert.equal(choosePlatform(manifests, platformOf("x64")), manifests[3]);
-  assert.equal(choosePlatform(manifests, platformOf("arm64")), manifests[0]);
+  assert.equal(choosePlatform(manifests, getPlatform("x64")), manifests[3]);
+  assert.equal(choosePlatform(manifests, getPlatform("arm64")), manifests[0]);
   assert.throws(
-    () => choosePlatform(manifests, platformOf("s390x")),
+    () => choosePlatform(manifests, getPlatform("s390x")),
     /no match for platform in manifest: not found \(wanted linux\/s390x\)/,
   );
 });
@@ -92,14 +92,14 @@ configs:
   mirror.example: { auth: { username: m, password: p } }
 `);
   const explicit = { username: "me", password: "secret", identityToken: "", registryToken: "" };
-  const seen = (registry: string) => endpointsOf(registry, config, explicit).map(({ url, credentials }) => [url, credentials?.username]);
+  const seen = (registry: string) => getEndpoints(registry, config, explicit).map(({ url, credentials }) => [url, credentials?.username]);
   assert.deepEqual(seen("docker.io"), [["https://mirror.example/hub", "m"], ["https://registry-1.docker.io", "me"]]); // biome-ignore format: a table
   assert.deepEqual(seen("reg.example:5000"), [["http://reg.example:5000", "me"]]);
   assert.deepEqual(seen("localhost:5000"), [["https://localhost:5000", "me"], ["http://localhost:5000", "me"]]); // biome-ignore format: a table
   assert.deepEqual(seen("ghcr.io"), [["https://ghcr.io", "me"]]);
   assert.throws(() => parseRegistries("mirors: {}"), /unknown field "mirors"/);
   const noScheme = parseRegistries("mirrors: { a: { endpoint: ['b:5000/v2'] } }");
-  assert.equal(endpointsOf("a", noScheme, undefined)[0]?.url, "https://b:5000/v2");
+  assert.equal(getEndpoints("a", noScheme, undefined)[0]?.url, "https://b:5000/v2");
   assert.throws(() => parseRegistries("mirrors: { a: { endpoint: ['ftp://b'] } }"), /"ftp:..b" is not a URL/);
   assert.throws(() => parseRegistries("mirrors: { a: { rewrites: {} } }"), /unknown field "rewrites" in mirrors.a/);
   assert.throws(() => parseRegistries("configs: { a: { username: me } }"), /unknown field "username" in configs.a/);

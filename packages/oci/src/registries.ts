@@ -73,7 +73,7 @@ const isLocal = (host: string): boolean => /^(localhost|127\.\d+\.\d+\.\d+|\[::1
 const withScheme = (endpoint: string): string => (endpoint.includes("://") ? endpoint : `https://${endpoint}`);
 
 /** Returns the endpoints of a registry's mirrors, then its own. A registry on localhost is also tried with plain HTTP, as Docker does. */
-export function endpointsOf(registry: string, config: RegistriesConfig, registryCredentials: Credentials | undefined): Endpoint[] {
+export function getEndpoints(registry: string, config: RegistriesConfig, registryCredentials: Credentials | undefined): Endpoint[] {
   const { endpoint: addresses = [], rewrite } = config.mirrors[registry] ?? config.mirrors["*"] ?? {};
   const mirrors = addresses.map(withScheme);
   const host = registry === "docker.io" ? "registry-1.docker.io" : registry;

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { parseChallenges } from "./challenge.ts";
 import type { Dial } from "./dial.ts";
 import { ImageError, TransientError } from "./errors.ts";
-import { type HttpResponse, send, textOf } from "./http.ts";
+import { type HttpResponse, readText, send } from "./http.ts";
 import { isLocal } from "./local-addresses.ts";
 import { ACCEPTED } from "./manifest.ts";
 import { fullName, type ImageReference } from "./reference.ts";
@@ -30,7 +30,7 @@ export class Repository {
   async manifest(tagOrDigest: string): Promise<{ text: string; digest: string }> {
     const reply = await this.get(`manifests/${tagOrDigest}`, { accept: ACCEPTED });
     if (reply.status !== 200) throw await this.errorFor(reply);
-    const text = await textOf(reply);
+    const text = await readText(reply);
     const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
     if (tagOrDigest.startsWith("sha256:") && digest !== tagOrDigest) {
       throw new ImageError("invalid", `the registry sent ${digest} instead of ${tagOrDigest}`);
@@ -134,7 +134,7 @@ export class Repository {
         : {};
       reply = await send(this.dial, url, { headers, tls });
     }
-    const text = await textOf(reply);
+    const text = await readText(reply);
     if (reply.status !== 200) {
       const why = `failed to authorize: failed to fetch oauth token: unexpected status from ${url.origin}${url.pathname}: ${reply.status} ${reply.statusText}`;
       throw reply.status === 429 || reply.status >= 500 ? new TransientError(why) : new ImageError("denied", why);
@@ -147,7 +147,7 @@ export class Repository {
 
   /** Converts an unexpected response to an error with containerd's message. */
   private async errorFor(reply: HttpResponse): Promise<Error> {
-    const text = await textOf(reply).catch(() => ""); // the status is reported even without a body
+    const text = await readText(reply).catch(() => ""); // the status is reported even without a body
     const [first] = (parseJson(text) as { errors?: { code?: string; message?: string }[] }).errors ?? [];
     const serverMessage = first ? `${(first.code ?? "").toLowerCase()}: ${first.message ?? ""}` : "";
     if (reply.status === 404) return new ImageError("not-found", `${fullName(this.reference)}: not found`);

@@ -42,7 +42,7 @@ export function lstatIfExists(path: string | Buffer): Stats | undefined {
 }
 
 /** Returns a `linkOf` for `resolveInside` that reads the symlinks under `root`. */
-export function linksOf(root: string): (path: string) => string | undefined {
+export function createLinkReader(root: string): (path: string) => string | undefined {
   return (path) => {
     const full = join(root, path);
     return lstatIfExists(full)?.isSymbolicLink() ? readlinkSync(full) : undefined;

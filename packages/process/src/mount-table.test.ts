@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mountOf, mountPoints, mountTable } from "./mount-table.ts";
+import { findMount, mountPoints, mountTable } from "./mount-table.ts";
 
 const TABLE = `22 1 0:4 net:[1] /run/a\\040b/x.net rw - nsfs nsfs rw
 23 1 8:1 / / rw,relatime - ext4 /dev/a rw
@@ -14,7 +14,7 @@ test("mount points are listed, including paths with spaces", () => {
 });
 
 test("propagates reports whether later host mounts become visible in a directory", () => {
-  const propagates = (path: string) => mountOf(mountTable(TABLE), path)?.propagates;
+  const propagates = (path: string) => findMount(mountTable(TABLE), path)?.propagates;
   assert.equal(propagates("/"), false);
   assert.equal(propagates("/variety"), false);
   assert.equal(propagates("/run/a b/x.net"), false);

@@ -42,7 +42,7 @@ export function mountTable(mountinfo: string): MountPoint[] {
 export const mountPoints = (mountinfo: string): string[] => mountTable(mountinfo).map(({ path }) => path);
 
 /** Returns the deepest mount that contains `path`. Of several at the same mount point, the last one wins. */
-export function mountOf(table: readonly MountPoint[], path: string): MountPoint | undefined {
+export function findMount(table: readonly MountPoint[], path: string): MountPoint | undefined {
   const above = table.filter((mount) => path === mount.path || path.startsWith(mount.path === "/" ? "/" : `${mount.path}/`));
   return above.reduce<MountPoint | undefined>((best, mount) => (best && best.path.length > mount.path.length ? best : mount), undefined);
 }

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { CLUSTER_DIRECTORY } from "./cluster-directory.ts";
-import { claimDirectory, ForeignDirectoryError, ownershipOf, removeOwnedDirectory } from "./owned-directory.ts";
+import { claimDirectory, ForeignDirectoryError, readOwnership, removeOwnedDirectory } from "./owned-directory.ts";
 
 const root = mkdtempSync(join(tmpdir(), "flotilla-owned-"));
 after(() => rmSync(root, { recursive: true }));
@@ -44,6 +44,6 @@ test("a fresh volume can be claimed, and keeps its lost+found", async () => {
 
 test("a cluster directory from before the marker is recognized, unless it contains foreign files", () => {
   const names = ["cluster.json", "logs", "run", "page.json", "proxies.json", "machines"];
-  assert.equal(ownershipOf(directoryWith(...names), CLUSTER_DIRECTORY), "owned");
-  assert.equal(ownershipOf(directoryWith(...names, "thesis.tex"), CLUSTER_DIRECTORY), "foreign");
+  assert.equal(readOwnership(directoryWith(...names), CLUSTER_DIRECTORY), "owned");
+  assert.equal(readOwnership(directoryWith(...names, "thesis.tex"), CLUSTER_DIRECTORY), "foreign");
 });

@@ -31,7 +31,7 @@ const LOST_AND_FOUND = "lost+found";
 const entriesOf = (path: string): string[] => readdirSync(path).filter((name) => name !== LOST_AND_FOUND);
 
 /** @throws Node's system error if the directory can't be read */
-export function ownershipOf(path: string, kind: DirectoryKind): Ownership {
+export function readOwnership(path: string, kind: DirectoryKind): Ownership {
   let names: string[];
   try {
     names = entriesOf(path);
@@ -46,7 +46,7 @@ export function ownershipOf(path: string, kind: DirectoryKind): Ownership {
 
 /** Creates and marks a directory, or marks an empty one. Call it before anything is written there. @throws ForeignDirectoryError */
 export function claimDirectory(path: string, kind: DirectoryKind): void {
-  if (ownershipOf(path, kind) === "foreign") throw new ForeignDirectoryError(path, kind);
+  if (readOwnership(path, kind) === "foreign") throw new ForeignDirectoryError(path, kind);
   mkdirSync(path, { recursive: true });
   const fd = unlessErrorCode(["EEXIST"], () => openSync(join(path, kind.marker), "wx"));
   if (fd === undefined) return;
@@ -56,7 +56,7 @@ export function claimDirectory(path: string, kind: DirectoryKind): void {
 
 /** Deletes an owned directory. The marker goes last, so an interrupted call can be repeated. @throws ForeignDirectoryError */
 export async function removeOwnedDirectory(path: string, kind: DirectoryKind): Promise<void> {
-  if (ownershipOf(path, kind) === "unused") return;
+  if (readOwnership(path, kind) === "unused") return;
   // A full disk may have no space for the marker, and the delete is what frees space.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(path, kind));
   for (const name of entriesOf(path)) if (name !== kind.marker) await removeTree(join(path, name));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { sleep } from "@flotilla/base";
-import { childrenOf, commandLine, isAlive, readStat, signal } from "./proc.ts";
+import { commandLine, isAlive, listChildren, readStat, signal } from "./proc.ts";
 import { systemClock } from "./system-clock.ts";
 
 const skip = spawnSync("unshare", ["--pid", "--fork", "true"]).status === 0 ? false : "needs PID namespaces";
@@ -17,7 +17,7 @@ test("a killed init process of a PID namespace counts as exited, even if the oth
   const until = async (condition: () => boolean) => {
     while (!condition() && !t.signal.aborted) await sleep(systemClock, 10);
   };
-  const find = () => childrenOf(parent.pid!).find((pid) => commandLine(pid) === "sleep\u0000601\u0000");
+  const find = () => listChildren(parent.pid!).find((pid) => commandLine(pid) === "sleep\u0000601\u0000");
   await until(() => commandLine(parent.pid!) === "sleep\u0000600\u0000" && find() !== undefined);
   const first = readStat(find()!)!;
   assert.ok(isAlive(first));

@@ -74,7 +74,7 @@ const PF_EXITING = 0x4;
  */
 function waitsForReaper(pid: number, statLine: string): boolean {
   const flags = Number(statLine.slice(statLine.lastIndexOf(")") + 2).split(" ")[6]);
-  if ((flags & PF_EXITING) === 0 || namespaceOf(pid, "net") !== undefined) return false;
+  if ((flags & PF_EXITING) === 0 || readNamespaceId(pid, "net") !== undefined) return false;
   // Other threads may still hold the files.
   return readdirSync(`/proc/${pid}/task`).length === 1;
 }
@@ -93,7 +93,7 @@ export function signal(id: ProcessId | undefined, name: NodeJS.Signals | number)
 }
 
 /** Returns the processes that any thread of a process has started. */
-export function childrenOf(pid: number): number[] {
+export function listChildren(pid: number): number[] {
   try {
     const lists = readdirSync(`/proc/${pid}/task`).map((thread) => readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8"));
     return lists.join("").split(" ").filter(Boolean).map(Number);
@@ -103,7 +103,7 @@ export function childrenOf(pid: number): number[] {
 }
 
 /** Returns the identity of a namespace, e.g. "net:[4026531840]", or undefined if the process has exited. */
-export function namespaceOf(pid: number | "self", kind: string): string | undefined {
+export function readNamespaceId(pid: number | "self", kind: string): string | undefined {
   try {
     return readlinkSync(`/proc/${pid}/ns/${kind}`);
   } catch {
@@ -144,7 +144,7 @@ const TICK_MS = 10;
 const PAGE_BYTES = 4096;
 
 /** Returns the CPU time that a process has used since its start, and its resident memory. */
-export const usageOf = ({ cpuTicks, rssPages }: ProcStat): { cpuNs: number; memoryBytes: number } => ({
+export const readUsage = ({ cpuTicks, rssPages }: ProcStat): { cpuNs: number; memoryBytes: number } => ({
   cpuNs: cpuTicks * TICK_MS * 1e6,
   memoryBytes: rssPages * PAGE_BYTES,
 });

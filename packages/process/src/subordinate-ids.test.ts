@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
-import { mapArguments, rangesOf, runMapped } from "./subordinate-ids.ts";
+import { mapArguments, parseRanges, runMapped } from "./subordinate-ids.ts";
 
 const skip = spawnSync("unshare", ["--user", "true"]).status !== 0 && "this host allows no user namespaces";
 
 test("a user's subordinate ranges are found by name and by UID, and are mapped contiguously", () => {
   const text = "anna:100000:65536\nbert:165536:65536\n1000:300000:10\nanna:bad:0\n\n";
-  const ranges = rangesOf(text, "anna", 1000);
+  const ranges = parseRanges(text, "anna", 1000);
   assert.deepEqual(ranges, [
     { first: 100_000, count: 65_536 },
     { first: 300_000, count: 10 },
   ]);
   assert.equal(mapArguments(1000, ranges).join(" "), "0 1000 1 1 100000 65536 65537 300000 10");
-  assert.deepEqual(rangesOf(text, "carl", 1001), []);
+  assert.deepEqual(parseRanges(text, "carl", 1001), []);
 });
 
 test("a command runs as root in its user namespace and gets its stdin, and its stderr is in the error", { skip }, async () => {

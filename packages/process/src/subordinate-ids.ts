@@ -10,7 +10,7 @@ export interface IdRange {
 }
 
 /** Returns a user's ranges from the contents of /etc/subuid or /etc/subgid, whose lines have a username or a UID. */
-export function rangesOf(text: string, name: string, uid: number): IdRange[] {
+export function parseRanges(text: string, name: string, uid: number): IdRange[] {
   return text.split("\n").flatMap((line) => {
     const [owner, first, count] = line.trim().split(":");
     const isOurs = owner === name || owner === String(uid);
@@ -39,8 +39,8 @@ interface Maps {
 /** Returns the ID mappings for this user's namespaces, or the reason why only a single ID can be mapped. */
 function plannedMaps(): Maps | string {
   const { username, uid, gid } = currentUser();
-  const users = rangesOf(read("/etc/subuid"), username, uid);
-  const groups = rangesOf(read("/etc/subgid"), username, uid);
+  const users = parseRanges(read("/etc/subuid"), username, uid);
+  const groups = parseRanges(read("/etc/subgid"), username, uid);
   if (users.length === 0 || groups.length === 0) return `/etc/subuid and /etc/subgid reserve no ids for ${username}`;
   const missing = ["newuidmap", "newgidmap"].find((binary) => spawnSync(binary, { stdio: "ignore" }).error);
   if (missing) return `${missing} is not installed (package uidmap on Debian and Ubuntu)`;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { damaged, fuzz } from "@flotilla/testing/fuzz.ts";
+import { fuzz, generateDamagedBytes } from "@flotilla/testing/fuzz.ts";
 import fc from "fast-check";
 import { FrameReader } from "./http2/frame-reader.ts";
-import { FLAG, FRAME, frameOf, PREFACE } from "./http2/frames.ts";
+import { encodeFrame, FLAG, FRAME, PREFACE } from "./http2/frames.ts";
 import { HpackDecoder } from "./http2/hpack-decoder.ts";
 import { decodeHuffman } from "./http2/huffman.ts";
 import { Deframer, frame } from "./message-frames.ts";
@@ -39,7 +39,7 @@ test("messages are reassembled regardless of how the stream is split", () => {
 test("a broken stream causes an error, and an incomplete message never exceeds the limit", () => {
   const good = Buffer.concat([frame(Buffer.from("one")), frame(Buffer.alloc(300, 7))]);
   fc.assert(
-    fc.property(damaged([good]), cuts, (bytes, at) => {
+    fc.property(generateDamagedBytes([good]), cuts, (bytes, at) => {
       const deframer = new Deframer(MAX_MESSAGE_BYTES);
       try {
         inChunks(bytes, at, (chunk) => deframer.push(chunk, (m) => assert.ok(m.length <= MAX_MESSAGE_BYTES)));
@@ -53,10 +53,10 @@ test("a broken stream causes an error, and an incomplete message never exceeds t
 const MAX_FRAME_BYTES = 16_384;
 const request = Buffer.concat([
   Buffer.from(PREFACE),
-  frameOf(FRAME.settings, 0, 0, Buffer.alloc(6)),
-  frameOf(FRAME.headers, FLAG.endHeaders, 1, Buffer.of(0x82)),
-  frameOf(FRAME.data, 0, 1, Buffer.alloc(300, 7)),
-  frameOf(FRAME.data, FLAG.endStream, 1, Buffer.alloc(0)),
+  encodeFrame(FRAME.settings, 0, 0, Buffer.alloc(6)),
+  encodeFrame(FRAME.headers, FLAG.endHeaders, 1, Buffer.of(0x82)),
+  encodeFrame(FRAME.data, 0, 1, Buffer.alloc(300, 7)),
+  encodeFrame(FRAME.data, FLAG.endStream, 1, Buffer.alloc(0)),
 ]);
 
 /** Reads the bytes as a server does: the preface, and then frames. */
@@ -93,7 +93,7 @@ test("broken HTTP/2 frames cause an error, regardless of how the stream is split
       return (error as Error).message;
     }
   };
-  fc.assert(fc.property(damaged([request]), cuts, (bytes, at) => assert.deepEqual(outcome(bytes, at), outcome(bytes, []))));
+  fc.assert(fc.property(generateDamagedBytes([request]), cuts, (bytes, at) => assert.deepEqual(outcome(bytes, at), outcome(bytes, []))));
 });
 
 test("broken header blocks cause an error, and a few bytes never become megabytes", () => {

@@ -11,5 +11,5 @@ export { type DeepPartial, decode, encode, type MessageFns } from "./protobuf/me
 export { Code, decodeMessage, encodeMessage, type Metadata, RpcError } from "./rpc-error.ts";
 export type { ServerTls, Transport } from "./server/listener.ts";
 export type { UnaryCall } from "./server/router.ts";
-export { bind, type RunningServer, routerOf, type ServerOptions, type ServiceBinding, startServer } from "./server/server.ts";
+export { bind, createRouter, type RunningServer, type ServerOptions, type ServiceBinding, startServer } from "./server/server.ts";
 export type { BidiStream, Handlers, ResponseStream } from "./server/service.ts";

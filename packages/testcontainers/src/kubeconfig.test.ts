@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parse } from "yaml";
-import { caCertificateOf, portOf, withServer } from "./kubeconfig.ts";
+import { getCaCertificate, getPort, withServer } from "./kubeconfig.ts";
 
 const INSIDE = `
 apiVersion: v1
@@ -23,6 +23,6 @@ test("for remote hosts, tls-server-name is set to a name in the certificate", ()
 });
 
 test("the API server's container port and CA are read from the cluster's kubeconfig", () => {
-  assert.equal(portOf(INSIDE), 6443);
-  assert.equal(caCertificateOf(INSIDE), "ca");
+  assert.equal(getPort(INSIDE), 6443);
+  assert.equal(getCaCertificate(INSIDE), "ca");
 });

@@ -10,10 +10,10 @@ interface Kubeconfig {
 const clusterOf = (kubeconfig: string) => (parse(kubeconfig) as Kubeconfig).clusters[0]!.cluster;
 
 /** Returns the port of the API server. */
-export const portOf = (kubeconfig: string): number => Number(new URL(String(clusterOf(kubeconfig)["server"])).port);
+export const getPort = (kubeconfig: string): number => Number(new URL(String(clusterOf(kubeconfig)["server"])).port);
 
 /** Returns the cluster's CA certificate as PEM. */
-export const caCertificateOf = (kubeconfig: string): string =>
+export const getCaCertificate = (kubeconfig: string): string =>
   Buffer.from(String(clusterOf(kubeconfig)["certificate-authority-data"]), "base64").toString();
 
 /**

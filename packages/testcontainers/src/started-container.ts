@@ -1,5 +1,5 @@
 import { AbstractStartedContainer } from "testcontainers";
-import { caCertificateOf, portOf, withServer } from "./kubeconfig.ts";
+import { getCaCertificate, getPort, withServer } from "./kubeconfig.ts";
 import { reachableHost } from "./reachable.ts";
 
 export interface CutOptions {
@@ -27,16 +27,16 @@ export class StartedFlotillaContainer extends AbstractStartedContainer {
    */
   async getKubeConfig(host?: string): Promise<string> {
     const inside = await this.flotilla("kubeconfig");
-    const port = this.getMappedPort(portOf(inside));
+    const port = this.getMappedPort(getPort(inside));
     // Inside a container, Testcontainers uses the Docker network's gateway, where ports bound to localhost are unreachable.
-    const local = host ?? (await reachableHost(["localhost", this.getHost()], port, caCertificateOf(inside)));
+    const local = host ?? (await reachableHost(["localhost", this.getHost()], port, getCaCertificate(inside)));
     return withServer(inside, local ?? this.getHost(), port);
   }
 
   /** Returns a kubeconfig for containers in the same Docker network, where this container has this name. */
   async getAliasedKubeConfig(networkAlias: string): Promise<string> {
     const inside = await this.flotilla("kubeconfig");
-    return withServer(inside, networkAlias, portOf(inside));
+    return withServer(inside, networkAlias, getPort(inside));
   }
 
   /** Sends SIGKILL to a component, or to every process on a node. Components restart automatically, as after a crash. */

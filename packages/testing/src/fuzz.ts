@@ -10,7 +10,7 @@ const MAX_INPUT_MS = 2000;
  * Generates bytes as an attacker or a broken disk might produce them: random ones, or valid ones of which parts are changed, cut
  * off, inserted or copied.
  */
-export function damaged(valid: readonly Buffer[]): fc.Arbitrary<Buffer> {
+export function generateDamagedBytes(valid: readonly Buffer[]): fc.Arbitrary<Buffer> {
   const noise = fc.uint8Array({ maxLength: 300 }).map((b) => Buffer.from(b));
   if (valid.length === 0) return noise;
   const at = fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true });
@@ -55,7 +55,7 @@ export interface Fuzzed {
 export function fuzz(read: (bytes: Buffer) => unknown, valid: readonly Buffer[], { errors, maxGrowth = 200, runs = RUNS }: Fuzzed): void {
   for (const bytes of valid) read(bytes);
   fc.assert(
-    fc.property(damaged(valid), (bytes) => {
+    fc.property(generateDamagedBytes(valid), (bytes) => {
       const from = performance.now();
       try {
         const size = sizeOf(read(bytes));

@@ -11,7 +11,7 @@ const isBuilt = process.env["FLOTILLA_TEST_BUILT"] !== undefined;
  * Returns the file with which Node runs a component, such as "apiserver". This is its source if the test was not started by
  * `npm test`, because the last build may be old. What `npm test` has built starts several times as fast.
  */
-export function programOf(component: string): string {
+export function getProgram(component: string): string {
   const built = join(ROOT, `dist/${component}.mjs`);
   return isBuilt && existsSync(built) ? built : join(ROOT, `services/${component}/src/main.ts`);
 }

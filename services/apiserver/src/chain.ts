@@ -2,7 +2,7 @@ import type { Aggregator } from "./aggregation/aggregator.ts";
 import type { Audit } from "./audit/audit.ts";
 import { ANONYMOUS, type Authenticator } from "./authn/authenticator.ts";
 import { impersonate } from "./authn/impersonation.ts";
-import { attributesOf } from "./authz/attributes.ts";
+import { buildAttributes } from "./authz/attributes.ts";
 import type { Authorizer } from "./authz/authorizer.ts";
 import type { Readiness } from "./bootstrap/readiness.ts";
 import type { Documents } from "./documents/documents.ts";
@@ -52,7 +52,7 @@ const withAudit: Filter = (deps, call, next) => (deps.audit ? deps.audit.run(cal
 
 const withImpersonation: Filter = (deps, call, next) => {
   if (call.credentials.impersonate) {
-    const request = attributesOf(call.user, call.info, call.query);
+    const request = buildAttributes(call.user, call.info, call.query);
     const { user, constraint } = impersonate(deps.authorizer, request, call.credentials.impersonate);
     call.user = user;
     call.impersonationConstraint = constraint;
@@ -63,7 +63,7 @@ const withImpersonation: Filter = (deps, call, next) => {
 const limit: Filter = (deps, call, next) => deps.limits.run(call, () => next(call));
 
 const authorize: Filter = (deps, call, next) => {
-  const attributes = attributesOf(call.user, call.info, call.query);
+  const attributes = buildAttributes(call.user, call.info, call.query);
   const decision = deps.authorizer.authorize(attributes);
   call.annotations["authorization.k8s.io/decision"] = decision.allowed ? "allow" : "forbid";
   call.annotations["authorization.k8s.io/reason"] = decision.reason;

@@ -3,7 +3,7 @@ import { withExpressionChecks } from "./admission/policies/expression-check.ts";
 import type { Attributes, Authorizer } from "./authz/authorizer.ts";
 import type { Config } from "./config.ts";
 import { withRuleChecks } from "./extensions/schema-check.ts";
-import { familiesOf, withIpFamilies } from "./network/ip-families.ts";
+import { getFamilies, withIpFamilies } from "./network/ip-families.ts";
 import { withSctpWarning } from "./network/sctp.ts";
 import { cachedNamespace } from "./storage/cached.ts";
 import type { EtcdStore } from "./storage/etcd-store.ts";
@@ -20,7 +20,7 @@ export function checkedDefinitions(
   { serviceCidrs, privileged, optionalResources }: Pick<Config, "serviceCidrs" | "privileged" | "optionalResources">,
   { store, authorizer, cryptography }: { store: EtcdStore; authorizer: Authorizer; cryptography: Cryptography | undefined },
 ): Definitions {
-  const withFamilies = withIpFamilies(familiesOf(serviceCidrs));
+  const withFamilies = withIpFamilies(getFamilies(serviceCidrs));
   const devices = {
     namespaceOf: (name: string) => cachedNamespace(store, name),
     authorize: (attributes: Attributes) => authorizer.authorize(attributes),

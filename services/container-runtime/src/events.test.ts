@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type ContainerEventResponse, ContainerEventType, ContainerState } from "@flotilla/cri/messages.ts";
-import { podConfig, runPod, skipReason, startRuntime, statusOf, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
+import { getContainerStatus, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
 import { eventually } from "@flotilla/testing";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
-const MAIN = programOf("container-runtime");
+const MAIN = getProgram("container-runtime");
 const skip = skipReason("root", "busybox");
 const image = { image: { image: "host:v1" } };
 const command = ["/bin/sleep", "1000"];
@@ -50,7 +50,7 @@ test("exits of processes started by a previous runtime instance are reported too
   const main = await pidOf("containerStatus", { containerId: id });
   await runtime.restart();
   const events = runtime.events();
-  assert.equal((await statusOf(runtime, id)).state, ContainerState.CONTAINER_RUNNING);
+  assert.equal((await getContainerStatus(runtime, id)).state, ContainerState.CONTAINER_RUNNING);
   process.kill(main, "SIGKILL");
   await eventually("the container's exit is reported", async () => events.length === 1);
   process.kill(pause, "SIGKILL");

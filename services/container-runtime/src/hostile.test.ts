@@ -5,13 +5,13 @@ import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rm
 import { join, relative } from "node:path";
 import { after, before, test } from "node:test";
 import { addImage } from "@flotilla/cri/images.ts";
-import { exited, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { podConfig, runPod, skipReason, startRuntime, type TestRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 import { HOSTILE_PODS, type HostilePod } from "./testing/hostile-pods.ts";
 
 // Pods modify the network, so this file re-executes itself in a new network namespace.
 const INNER = "FLOTILLA_TEST_INNER";
-const MAIN = programOf("container-runtime");
+const MAIN = getProgram("container-runtime");
 const skip = skipReason("root", "busybox");
 
 if (process.env[INNER]) innerTests();
@@ -72,7 +72,7 @@ async function runAttack(runtime: TestRuntime, hostile: HostilePod, name: string
       const { stdout, stderr } = await runtime.call("execSync", { containerId: id, cmd: hostile.exec, timeout: 60 });
       return `${stdout}${stderr}`;
     }
-    await exited(runtime, id);
+    await waitForExit(runtime, id);
     const log = join(pod.config.logDirectory, "c1/0.log");
     return existsSync(log) ? readFileSync(log, "utf8").replace(/^\S+ \w+ [FP] /gm, "") : "";
   };

@@ -1,4 +1,4 @@
-import { proxiesOf } from "@flotilla/oci";
+import { readProxies } from "@flotilla/oci";
 import { runMain } from "@flotilla/process";
 import { createContainerRuntime } from "./app.ts";
 import { FLAGS, pullSettings } from "./flags.ts";
@@ -10,7 +10,7 @@ await runMain("flotilla-container-runtime", SUMMARY, FLAGS, (flags, deps) =>
     listen: flags.listen,
     rootDir: flags["root-dir"],
     imageDir: flags["image-dir"],
-    pulls: pullSettings(flags, proxiesOf(process.env)),
+    pulls: pullSettings(flags, readProxies(process.env)),
     cniConfDir: flags["cni-conf-dir"],
     cniBinDirs: flags["cni-bin-dir"].split(":"),
     streamingAddress: flags["streaming-bind-address"],

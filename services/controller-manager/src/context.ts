@@ -1,4 +1,4 @@
-import { type KubeObject, traceparentOf } from "@flotilla/api";
+import { getTraceparent, type KubeObject } from "@flotilla/api";
 import type { Tracer } from "@flotilla/base";
 import { type ApiClient, type EventRecorder, type InformerFactory, type InformerSync, type PathReader, splitKey } from "@flotilla/client";
 import { Reconciler, type ReconcilerDeps, type ReconcilerOptions } from "@flotilla/controller";
@@ -66,7 +66,7 @@ function traced({ tracer, clock }: LoopDeps, { traces, reconcile }: LoopOptions)
     const object = traces.lister.get(name, namespace);
     if (!object) return reconcile(key, signal);
     const attributes = { "k8s.namespace.name": namespace, [`k8s.${traces.kind.toLowerCase()}.name`]: name };
-    const options = { parent: traceparentOf(object, clock.now()), attributes };
+    const options = { parent: getTraceparent(object, clock.now()), attributes };
     return tracer.run(`reconcile ${traces.kind}`, options, async () => (await reconcile(key, signal)) ?? undefined);
   };
 }

@@ -1,4 +1,4 @@
-import { familyOf, type IpFamily, parseAddressRanges, parseCidr } from "@flotilla/base";
+import { getIpFamily, type IpFamily, parseAddressRanges, parseCidr } from "@flotilla/base";
 import { DELEGATED_AUTH_FLAGS, leaderElectionFlags } from "@flotilla/client";
 import { FlagError, type FlagSpecs, type Flags } from "@flotilla/process";
 import { TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
@@ -126,7 +126,7 @@ export const FLAGS = {
 export type ManagerFlags = Flags<typeof FLAGS>;
 
 /** Converts the flags into the configuration. Files are only read once, here. */
-export function configOf(flags: ManagerFlags, readFile: (path: string) => string): ManagerConfig {
+export function buildManagerConfig(flags: ManagerFlags, readFile: (path: string) => string): ManagerConfig {
   const file = (path: string) => (path === "" ? undefined : readFile(path));
   const certPem = file(flags["cluster-signing-cert-file"]);
   const keyPem = file(flags["cluster-signing-key-file"]);
@@ -186,7 +186,7 @@ function positive(flag: string, valueMs: number): number {
 function validateCidrs(flag: string, cidrs: string[]): string[] {
   const wrong = cidrs.find((cidr) => !parseCidr(cidr));
   if (wrong !== undefined) throw new FlagError(`--${flag}: invalid CIDR address: ${wrong}`);
-  if (new Set(cidrs.map(familyOf)).size < cidrs.length)
+  if (new Set(cidrs.map(getIpFamily)).size < cidrs.length)
     throw new FlagError(`--${flag}: expected one CIDR, or one of each IP family, but got ${cidrs.join(",")}`);
   return cidrs;
 }

@@ -16,7 +16,7 @@ import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
 import { startTraced } from "@flotilla/tracing";
 import { readTracingFile } from "@flotilla/tracing/config-file.ts";
 import { createControllerManager } from "./app.ts";
-import { configOf, FLAGS } from "./flags.ts";
+import { buildManagerConfig, FLAGS } from "./flags.ts";
 
 const readFile = (path: string) => readFileSync(path, "utf8");
 
@@ -37,7 +37,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   const accounts = separate ? createAccountClients(clientDeps, access, "kube-system", client) : undefined;
   const { manager, registry } = createControllerManager(
     { ...deps, client, readPath: reader.read, accessOf: accounts?.of },
-    configOf(flags, readFile),
+    buildManagerConfig(flags, readFile),
   );
   clientMetrics.register(registry);
   registerBuildInfo(registry);

@@ -20,7 +20,7 @@ export interface ClusterState {
   endpointsByIP(ip: string): { namespace: string; service: string; endpoint: Endpoint }[];
 }
 
-export function endpointsOf(slices: readonly EndpointSlice[]): Endpoint[] {
+export function getEndpoints(slices: readonly EndpointSlice[]): Endpoint[] {
   const byAddress = new Map<string, Endpoint>();
   for (const slice of slices) {
     if (slice.addressType === "FQDN") continue;
@@ -30,7 +30,7 @@ export function endpointsOf(slices: readonly EndpointSlice[]): Endpoint[] {
       for (const ip of endpoint.addresses) {
         const known = byAddress.get(ip);
         if (known) addPorts(known, ports);
-        else byAddress.set(ip, { ip, hostname: endpoint.hostname || dashed(ip), ports: [...ports] });
+        else byAddress.set(ip, { ip, hostname: endpoint.hostname || toDashedIp(ip), ports: [...ports] });
       }
     }
   }
@@ -43,7 +43,7 @@ function addPorts(endpoint: Endpoint, ports: Endpoint["ports"]): void {
   }
 }
 
-export function dashed(ip: string): string {
+export function toDashedIp(ip: string): string {
   return ip.replace(/[.:]/g, "-");
 }
 

@@ -1,6 +1,6 @@
 import { type EndpointSlice, EndpointSlices, type Namespace, Namespaces, type Service, Services } from "@flotilla/api";
 import type { Informer, InformerFactory } from "@flotilla/client";
-import { type ClusterState, endpointsOf, serviceIPs } from "./cluster-state.ts";
+import { type ClusterState, getEndpoints, serviceIPs } from "./cluster-state.ts";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 const IMPORTED_NAME = "multicluster.kubernetes.io/service-name";
@@ -26,7 +26,7 @@ export function clusterInformers(factory: InformerFactory): ClusterInformers {
 }
 
 export function createClusterState({ namespaces, services, slices }: ClusterInformers): ClusterState {
-  const endpoints = (namespace: string, service: string) => endpointsOf(slices.lister.byIndex("service", `${namespace}/${service}`));
+  const endpoints = (namespace: string, service: string) => getEndpoints(slices.lister.byIndex("service", `${namespace}/${service}`));
   return {
     namespaceExists: (name) => namespaces.lister.get(name) !== undefined,
     service: (namespace, name) => services.lister.get(name, namespace),

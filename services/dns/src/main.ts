@@ -14,7 +14,7 @@ import { createDns } from "./app.ts";
 import { watchCorefile } from "./corefile-watch.ts";
 import { clusterInformers } from "./informers.ts";
 import { createMetrics } from "./metrics.ts";
-import { nameServersOf, withPort } from "./resolv-conf.ts";
+import { parseNameServers, withPort } from "./resolv-conf.ts";
 import { listen } from "./server.ts";
 import { createExchange } from "./upstream.ts";
 
@@ -94,7 +94,7 @@ function clientConfig(kubeconfig: string, server: string): ClientConfig {
 
 function systemServers(path: string, localAddresses: string[]): string[] {
   // Without the file, every external name gets SERVFAIL.
-  return nameServersOf(unlessErrorCode(["ENOENT"], () => readFile(path)) ?? "", localAddresses);
+  return parseNameServers(unlessErrorCode(["ENOENT"], () => readFile(path)) ?? "", localAddresses);
 }
 
 /** Serves one HTTP endpoint on its own port, unless the port is 0. Returns a function that closes it. */

@@ -1,7 +1,7 @@
 /**
  * Returns the nameservers in a resolv.conf as "host:port". @param except this server's own addresses, which would cause a forwarding loop
  */
-export function nameServersOf(text: string, except: readonly string[] = []): string[] {
+export function parseNameServers(text: string, except: readonly string[] = []): string[] {
   return text
     .split("\n")
     .map((line) => /^\s*nameserver\s+([^\s#;]+)/.exec(line)?.[1])

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { EndpointSlice, Service } from "@flotilla/api";
-import { type ClusterState, endpointsOf, serviceIPs } from "./cluster-state.ts";
+import { type ClusterState, getEndpoints, serviceIPs } from "./cluster-state.ts";
 import { answerClusterSet } from "./clusterset.ts";
 import type { Record } from "./records.ts";
 import { answerZone } from "./zone.ts";
@@ -39,7 +39,7 @@ const slices = [
   slice("noport", [], { addresses: ["10.244.1.8"] }),
 ];
 
-const of = (name: string) => endpointsOf(slices.filter((s) => s.metadata.name === name));
+const of = (name: string) => getEndpoints(slices.filter((s) => s.metadata.name === name));
 const cluster: ClusterState = {
   namespaceExists: (name) => name === "d",
   service: (namespace, name) => (namespace === "d" ? services.find((s) => s.metadata.name === name) : undefined),

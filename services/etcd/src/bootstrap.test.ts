@@ -4,7 +4,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { parseFlags } from "@flotilla/process/flags.ts";
 import { Router } from "@flotilla/rpc/transport";
 import { prepareStart } from "./bootstrap.ts";
-import { configOf } from "./config.ts";
+import { buildEtcdConfig } from "./config.ts";
 import type { Member } from "./members.ts";
 import { encodeMembers } from "./node/peer-service.ts";
 import { FLAGS } from "./options.ts";
@@ -27,7 +27,7 @@ test("a new member joins if only some of the others know of it already", async (
     return new SimConnection({ toServer: queueMicrotask, toClient: queueMicrotask, caller: runInline, callee: runInline }, () => router);
   };
   const flags = ["--name=c", "--data-dir=/c", "--initial-advertise-peer-urls=http://c:2380", "--initial-cluster-state=existing"];
-  const config = configOf(parseFlags(FLAGS, [...flags, "--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380"]));
+  const config = buildEtcdConfig(parseFlags(FLAGS, [...flags, "--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380"]));
   const deps = { disk: memoryDisk(), log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, dial };
   const start = await prepareStart(config, deps, 1);
   assert.deepEqual([start.self, start.peers.length], [3, 3]);
@@ -37,7 +37,7 @@ test("a new member cuts WAL segments at the same size before and after its first
   const disk = memoryDisk();
   const flags = ["--name=a", "--data-dir=/a", "--initial-advertise-peer-urls=http://a:2380", "--initial-cluster=a=http://a:2380"];
   const deps = { disk, log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, maxSegmentBytes: 1000 };
-  const { wal } = await prepareStart(configOf(parseFlags(FLAGS, flags)), deps, 1);
+  const { wal } = await prepareStart(buildEtcdConfig(parseFlags(FLAGS, flags)), deps, 1);
   for (let index = 2; index < 12; index++) {
     const entries = [{ index, term: 1, kind: "normal", data: Buffer.alloc(500) }] as const;
     await new Promise<void>((done) => wal.append({ entries, hardState: undefined, restored: undefined, sync: true }, done));

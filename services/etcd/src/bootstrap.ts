@@ -4,14 +4,14 @@ import type { Entry, HardState, NodeId, SnapshotMeta } from "@flotilla/raft";
 import type { Dial, TlsOptions } from "@flotilla/rpc";
 import { hotPathDial } from "@flotilla/rpc";
 import { callOnce } from "@flotilla/rpc/transport";
-import { bootstrapMembers, clusterIdOf, confOf, type Member, parseInitialCluster, sameUrls } from "./members.ts";
+import { bootstrapMembers, buildRaftConf, computeClusterId, type Member, parseInitialCluster, sameUrls } from "./members.ts";
 import { decodeMembers } from "./node/peer-service.ts";
 import { exportSnapshot } from "./node/snapshot.ts";
 import { SnapshotFiles } from "./node/snapshot-files.ts";
 import { StateMachine } from "./node/state-machine.ts";
 import type { EtcdConfig } from "./options.ts";
 import { PEER_PATH } from "./peer/peer.ts";
-import { type Disk, pathOf } from "./storage/disk.ts";
+import { type Disk, joinPath } from "./storage/disk.ts";
 import { createWal, type Wal } from "./storage/wal.ts";
 import { openWal } from "./storage/wal-reader.ts";
 
@@ -58,12 +58,12 @@ const EMPTY_SNAPSHOT: SnapshotMeta = { index: 0, term: 0, conf: { voters: [], ou
  */
 export async function prepareStart(config: EtcdConfig, deps: StartDeps, minTtlSeconds: number): Promise<InitialState> {
   const { disk, log } = deps;
-  const member = pathOf(config.dataDir, "member");
+  const member = joinPath(config.dataDir, "member");
   disk.mkdir(member);
-  const files = new SnapshotFiles(disk, pathOf(member, "snap"), log);
+  const files = new SnapshotFiles(disk, joinPath(member, "snap"), log);
   const walOptions = {
     disk,
-    dir: config.walDir || pathOf(member, "wal"),
+    dir: config.walDir || joinPath(member, "wal"),
     onFailure: deps.onDiskFailure,
     maxSegmentBytes: deps.maxSegmentBytes,
   };
@@ -143,10 +143,10 @@ export async function bootstrapCluster(
   { disk, log, onFailure, dir, walDir, maxSegmentBytes, dataId }: BootstrapDeps,
 ): Promise<InitialState> {
   disk.mkdir(dir);
-  const files = new SnapshotFiles(disk, pathOf(dir, "snap"), log);
+  const files = new SnapshotFiles(disk, joinPath(dir, "snap"), log);
   const ids = members.map((m) => m.id);
-  const clusterId = String(clusterIdOf(ids, token));
-  const first: SnapshotMeta = { ...BOOTSTRAP, conf: confOf(members) };
+  const clusterId = String(computeClusterId(ids, token));
+  const first: SnapshotMeta = { ...BOOTSTRAP, conf: buildRaftConf(members) };
   stateMachine.members = new Map(members.map((m) => [m.id, m]));
   stateMachine.applied = first.index;
   stateMachine.appliedTerm = first.term;
@@ -155,7 +155,7 @@ export async function bootstrapCluster(
   await file.commit();
   const hardState = { term: first.term, vote: 0, commit: first.index };
   const meta = { memberId: String(self.id), clusterId, dataId };
-  const walOptions = { disk, dir: walDir || pathOf(dir, "wal"), onFailure, maxSegmentBytes, meta };
+  const walOptions = { disk, dir: walDir || joinPath(dir, "wal"), onFailure, maxSegmentBytes, meta };
   const wal = await createWal(walOptions, first.index + 1, hardState);
   log.info("new cluster", { clusterId, member: self.id, members: members.map((m) => m.name) });
   return { self: self.id, clusterId, stateMachine, snapshot: first, hardState, entries: [], wal, files, peers: members, dataId };

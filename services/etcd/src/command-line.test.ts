@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { parseFlags } from "@flotilla/process/flags.ts";
 import { parse } from "yaml";
 import { commandLine, flagsFromFile } from "./command-line.ts";
-import { configOf } from "./config.ts";
+import { buildEtcdConfig } from "./config.ts";
 import { FLAGS } from "./options.ts";
 
 const run = (line: string, env: Record<string, string> = {}) => commandLine(line.split(" ").filter(Boolean), env);
@@ -11,7 +11,7 @@ const run = (line: string, env: Record<string, string> = {}) => commandLine(line
 async function config(line: string, env: Record<string, string> = {}) {
   const result = await run(line, env);
   assert.ok("argv" in result, JSON.stringify(result));
-  return configOf(parseFlags(FLAGS, result.argv));
+  return buildEtcdConfig(parseFlags(FLAGS, result.argv));
 }
 
 test("flags may have one or two dashes, and take precedence over environment variables", async () => {

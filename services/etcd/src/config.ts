@@ -12,7 +12,7 @@ const DEFAULT_QUOTA_BYTES = 2 * 2 ** 30;
  * Turns the flags into a configuration and checks that they fit together.
  * @throws FlagError that names the flag to change
  */
-export function configOf(f: Flags<typeof FLAGS>): EtcdConfig {
+export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
   const advertisePeerUrls = f["initial-advertise-peer-urls"].length > 0 ? f["initial-advertise-peer-urls"] : ["http://localhost:2380"];
   const state = f["initial-cluster-state"];
   if (state !== "new" && state !== "existing") throw new FlagError(`--initial-cluster-state must be "new" or "existing", not "${state}"`);
@@ -97,7 +97,7 @@ function compactionOf(mode: string, retention: string): EtcdConfig["compaction"]
 }
 
 /** Returns undefined if tracing is off. @throws FlagError */
-export function tracingOf(f: Flags<typeof FLAGS>): TracingSettings | undefined {
+export function getTracing(f: Flags<typeof FLAGS>): TracingSettings | undefined {
   if (!f["enable-distributed-tracing"]) return undefined;
   const { "distributed-tracing-address": endpoint, "distributed-tracing-sampling-rate": samplingRatePerMillion } = f;
   const badAddress = endpointProblem(endpoint);
@@ -107,7 +107,7 @@ export function tracingOf(f: Flags<typeof FLAGS>): TracingSettings | undefined {
   return { endpoint, samplingRatePerMillion };
 }
 
-export const tracedServiceOf = (f: Flags<typeof FLAGS>): TracedService => ({
+export const getTracedService = (f: Flags<typeof FLAGS>): TracedService => ({
   name: f["distributed-tracing-service-name"],
   instance: f["distributed-tracing-instance-id"] || f.name,
 });

@@ -7,7 +7,7 @@ import { systemClock } from "@flotilla/process/system-clock.ts";
 import { systemRandom } from "@flotilla/process/system-random.ts";
 import { startTraced } from "@flotilla/tracing";
 import { createEtcd } from "./app.ts";
-import { configOf, tracedServiceOf, tracingOf } from "./config.ts";
+import { buildEtcdConfig, getTracedService, getTracing } from "./config.ts";
 import { FLAGS } from "./options.ts";
 
 /** etcd's flags by their names, such as `{ "data-dir": "/tmp/m1" }`. */
@@ -35,11 +35,11 @@ export async function startEtcd(flags: EtcdFlags, options: EtcdOptions = {}): Pr
   const [client, peer] = await freeUrls(2);
   const defaults = { "listen-client-urls": [client!], "listen-peer-urls": [peer!], "initial-advertise-peer-urls": [peer!] };
   const parsed = parseFlags(FLAGS, argumentsOf({ ...defaults, ...flags }));
-  const config = configOf(parsed);
+  const config = buildEtcdConfig(parsed);
   const failed = options.failed ?? crash;
   const exit = (reason: string, cause?: Error) => failed(new Error(`etcd member failed: ${reason}`, { cause }));
   const deps = { clock: systemClock, random: systemRandom, log: options.log ?? silentLogger, exit };
-  const member = await startTraced(deps, tracedServiceOf(parsed), tracingOf(parsed), (deps) => createEtcd(deps, config));
+  const member = await startTraced(deps, getTracedService(parsed), getTracing(parsed), (deps) => createEtcd(deps, config));
   return { url: config.advertiseClientUrls[0]!, stop: () => member.stop() };
 }
 

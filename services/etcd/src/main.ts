@@ -3,7 +3,7 @@ import { runMain } from "@flotilla/process/main.ts";
 import { startTraced } from "@flotilla/tracing";
 import { createEtcd } from "./app.ts";
 import { commandLine } from "./command-line.ts";
-import { configOf, tracedServiceOf, tracingOf } from "./config.ts";
+import { buildEtcdConfig, getTracedService, getTracing } from "./config.ts";
 import { FLAGS } from "./options.ts";
 import { snapshotCommand } from "./restore/command.ts";
 import { nodeDisk } from "./storage/node-disk.ts";
@@ -25,5 +25,5 @@ await runMain("etcd", "An implementation of etcd's v3 API on Flotilla's own Raft
     deps.log.error(reason, { error });
     process.exit(1);
   };
-  return startTraced(deps, tracedServiceOf(flags), tracingOf(flags), (deps) => createEtcd({ ...deps, exit }, configOf(flags)));
+  return startTraced(deps, getTracedService(flags), getTracing(flags), (deps) => createEtcd({ ...deps, exit }, buildEtcdConfig(flags)));
 });

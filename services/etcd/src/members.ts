@@ -21,7 +21,7 @@ export function memberId(peerURLs: readonly string[], token: string, salt = ""):
   return id52([...peerURLs].sort().join(",") + token + salt);
 }
 
-export const clusterIdOf = (members: readonly NodeId[], token: string) => id52([...members].sort((a, b) => a - b).join(",") + token);
+export const computeClusterId = (members: readonly NodeId[], token: string) => id52([...members].sort((a, b) => a - b).join(",") + token);
 
 function id52(text: string): number {
   const digest = createHash("sha1").update(text).digest();
@@ -54,7 +54,7 @@ export function bootstrapMembers(initialCluster: Map<string, string[]>, token: s
   }));
 }
 
-export const confOf = (members: readonly Member[]): Conf => ({
+export const buildRaftConf = (members: readonly Member[]): Conf => ({
   voters: members
     .filter((m) => !m.isLearner)
     .map((m) => m.id)

@@ -17,7 +17,7 @@ export const decodeSecret = (secret: Secret, key: string): string | undefined =>
 const certificates = new WeakMap<Secret, Certificate | string>();
 
 /** Returns the certificate in a kubernetes.io/tls Secret, or an error message. */
-export function certificateOf(secret: Secret, check: (certificate: Certificate) => void): Certificate | string {
+export function getCertificate(secret: Secret, check: (certificate: Certificate) => void): Certificate | string {
   const known = certificates.get(secret);
   if (known !== undefined) return known;
   const cert = decodeSecret(secret, "tls.crt");
@@ -39,7 +39,7 @@ export function certificateOf(secret: Secret, check: (certificate: Certificate) 
 const APP_PROTOCOLS: Record<string, Protocol> = { "kubernetes.io/h2c": "h2c", https: "https", HTTPS: "https" };
 
 /** Returns the Service port with this number or name, or an error message. */
-export function targetOf(
+export function resolveTarget(
   sources: Sources,
   key: string,
   port: { name?: string; number?: number } | undefined,

@@ -3,15 +3,15 @@ import { execFile, spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { exceptionsOf } from "./client-addresses.ts";
+import { getExceptions } from "./client-addresses.ts";
 
 test("connections are masqueraded if the endpoint's responses couldn't be routed back", () => {
   const bridge = { range: "10.244.1.0/24", mac: "aa:bb:cc:dd:ee:ff" };
-  assert.deepEqual(exceptionsOf(["10.244.0.0/16", "fd00:10:244::/56"], [bridge]), {
+  assert.deepEqual(getExceptions(["10.244.0.0/16", "fd00:10:244::/56"], [bridge]), {
     IPv4: ["ip daddr != { 10.244.0.0/16 } fib daddr type != local", "ip saddr 250.244.1.0/24 ip daddr 10.244.1.0/24"],
     IPv6: ["ip6 daddr != { fd00:10:244::/56 } fib daddr type != local"],
   });
-  assert.deepEqual(exceptionsOf([], []), { IPv4: [], IPv6: [] });
+  assert.deepEqual(getExceptions([], []), { IPv4: [], IPv6: [] });
 });
 
 const isRoot = process.getuid?.() === 0;

@@ -1,6 +1,6 @@
 import type { Node } from "@flotilla/api";
-import { type Clock, familyOf, formatCidr, type IpFamily, type Logger, mustParseCidr } from "@flotilla/base";
-import { aliasRangeOf, ClientAliases } from "@flotilla/forwarding";
+import { type Clock, formatCidr, getIpFamily, type IpFamily, type Logger, mustParseCidr } from "@flotilla/base";
+import { ClientAliases, getAliasRange } from "@flotilla/forwarding";
 import { makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { BridgeRedirects } from "./bridge-redirects.ts";
 import type { Bridge } from "./pod-bridges.ts";
@@ -12,7 +12,7 @@ export class ClientAddresses {
 
   constructor(deps: { clock: Clock; log: Logger }, podRanges: readonly string[]) {
     this.redirects = new BridgeRedirects(deps.log);
-    const exceptions = () => exceptionsOf(podRanges, this.redirects.missing);
+    const exceptions = () => getExceptions(podRanges, this.redirects.missing);
     this.aliases = new ClientAliases({ ...deps, nft: runNft, makeLocal }, { ranges: podRanges, exceptions });
   }
 
@@ -27,13 +27,13 @@ export class ClientAddresses {
  * - Endpoints that are neither pods nor on this node have no route to pods.
  * - Pods on `direct` bridges respond to each other directly.
  */
-export function exceptionsOf(podRanges: readonly string[], direct: readonly Bridge[]): Record<IpFamily, string[]> {
+export function getExceptions(podRanges: readonly string[], direct: readonly Bridge[]): Record<IpFamily, string[]> {
   const of = (family: IpFamily, ip: string) => {
-    const pods = podRanges.filter((range) => familyOf(range) === family);
-    const ranges = direct.map(({ range }) => range).filter((range) => familyOf(range) === family);
+    const pods = podRanges.filter((range) => getIpFamily(range) === family);
+    const ranges = direct.map(({ range }) => range).filter((range) => getIpFamily(range) === family);
     return [
       ...(pods.length > 0 ? [`${ip} daddr != { ${pods.join(", ")} } fib daddr type != local`] : []),
-      ...ranges.map((range) => `${ip} saddr ${formatCidr(aliasRangeOf(mustParseCidr(range)))} ${ip} daddr ${range}`),
+      ...ranges.map((range) => `${ip} saddr ${formatCidr(getAliasRange(mustParseCidr(range)))} ${ip} daddr ${range}`),
     ];
   };
   return { IPv4: of("IPv4", "ip"), IPv6: of("IPv6", "ip6") };

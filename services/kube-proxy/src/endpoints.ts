@@ -21,7 +21,7 @@ export interface NodeTopology {
 }
 
 /** Returns the endpoints behind a service's port. Slices identify the port by its name and protocol. */
-export function endpointsOf(slices: readonly EndpointSlice[], portName: string, protocol: string, nodeName: string): PortEndpoint[] {
+export function findEndpoints(slices: readonly EndpointSlice[], portName: string, protocol: string, nodeName: string): PortEndpoint[] {
   const found = new Map<string, PortEndpoint>();
   for (const slice of slices) {
     for (const port of slice.ports ?? []) {

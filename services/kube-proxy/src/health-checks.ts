@@ -1,7 +1,7 @@
 import { type EndpointSlice, needsHealthCheck, type Service } from "@flotilla/api";
-import { familyOf, joinHostPort, type Logger } from "@flotilla/base";
+import { getIpFamily, joinHostPort, type Logger } from "@flotilla/base";
 import type { Page } from "@flotilla/process";
-import { endpointsOf } from "./endpoints.ts";
+import { findEndpoints } from "./endpoints.ts";
 import { groupByService, shouldProxy } from "./rules.ts";
 
 /** Tells an external load balancer whether this node has endpoints of a service. */
@@ -29,10 +29,10 @@ export function planHealthChecks(
       const port = spec.healthCheckNodePort;
       if (namespace === undefined || name === undefined || !port) return [];
       const serviceSlices = slicesOf.get(`${namespace}/${name}`) ?? [];
-      const endpoints = (spec.ports ?? []).flatMap((p) => endpointsOf(serviceSlices, p.name ?? "", p.protocol ?? "TCP", nodeName));
+      const endpoints = (spec.ports ?? []).flatMap((p) => findEndpoints(serviceSlices, p.name ?? "", p.protocol ?? "TCP", nodeName));
       const ips = [...new Set(endpoints.filter((e) => e.local && e.ready).map((e) => e.ip))];
       // A dual-stack pod must not get twice the weight.
-      const ipv6 = ips.filter((ip) => familyOf(ip) === "IPv6").length;
+      const ipv6 = ips.filter((ip) => getIpFamily(ip) === "IPv6").length;
       const localEndpoints = Math.max(ipv6, ips.length - ipv6);
       return [[port, { port, namespace, name, localEndpoints }]];
     }),

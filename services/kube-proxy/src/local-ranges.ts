@@ -1,5 +1,5 @@
 import type { ServiceCIDR } from "@flotilla/api";
-import { familyOf, type Logger, Mutex } from "@flotilla/base";
+import { getIpFamily, type Logger, Mutex } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 
 interface LocalRangesDeps {
@@ -28,8 +28,8 @@ export class LocalRanges {
     const resync = () => {
       const all = ranges.lister.list().flatMap(({ spec }) => spec?.cidrs ?? []);
       // In a single-stack cluster, this node has no addresses of the other family.
-      const families = new Set(this.initialRanges.map(familyOf));
-      const desired = [...this.initialRanges, ...all.filter((cidr) => families.has(familyOf(cidr)))];
+      const families = new Set(this.initialRanges.map(getIpFamily));
+      const desired = [...this.initialRanges, ...all.filter((cidr) => families.has(getIpFamily(cidr)))];
       // Only one sync may run at a time, since two could undo each other's routes.
       this.mutex
         .runExclusive(() => this.sync(desired))

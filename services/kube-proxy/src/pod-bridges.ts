@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import type { Node } from "@flotilla/api";
-import { familyOf, formatCidr, mustParseCidr } from "@flotilla/base";
+import { formatCidr, getIpFamily, mustParseCidr } from "@flotilla/base";
 import { inCIDR } from "./node-addresses.ts";
 
 /** A pod bridge: its pod CIDR and its MAC address. */
@@ -41,6 +41,6 @@ export function podBridges(node: Node | undefined): Bridge[] {
  * @param condition an additional nftables match expression
  */
 export function redirectRule({ range, mac }: Bridge, condition = ""): string {
-  const ip = familyOf(range) === "IPv4" ? "ip" : "ip6";
+  const ip = getIpFamily(range) === "IPv4" ? "ip" : "ip6";
   return `${ip} saddr ${range} ${ip} daddr ${range} ${condition}ether daddr set ${mac} meta pkttype set host accept`;
 }

@@ -1,7 +1,7 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
-import { familyOf, joinHostPort } from "@flotilla/base";
+import { getIpFamily, joinHostPort } from "@flotilla/base";
 import type { Rule } from "@flotilla/forwarding";
-import { chooseBackends, endpointsOf, type NodeTopology, type PortEndpoint } from "./endpoints.ts";
+import { chooseBackends, findEndpoints, type NodeTopology, type PortEndpoint } from "./endpoints.ts";
 
 export interface NodeInfo extends NodeTopology {
   /** The node's IPv4 and IPv6 addresses that serve NodePorts. */
@@ -17,7 +17,7 @@ export interface NodeInfo extends NodeTopology {
 /** CIDRs of the in-cluster clients that this node can recognize: pods and the node itself. */
 const internalCidrs = ({ podRanges, localAddresses }: NodeInfo): string[] => [
   ...podRanges,
-  ...localAddresses.map((ip) => `${ip}/${familyOf(ip) === "IPv6" ? 128 : 32}`),
+  ...localAddresses.map((ip) => `${ip}/${getIpFamily(ip) === "IPv6" ? 128 : 32}`),
 ];
 
 const ALL_CIDRS = ["0.0.0.0/0", "::/0"];
@@ -57,13 +57,13 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], node: Node
       ? { affinityMs: (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS) * 1000 }
       : {};
   // Addresses of an IP family that the Service lacks are skipped, so that something else can serve them.
-  const families = clusterIPs(service).map(familyOf);
-  const usable = (addresses: readonly string[]) => addresses.filter((ip) => families.includes(familyOf(ip)));
+  const families = clusterIPs(service).map(getIpFamily);
+  const usable = (addresses: readonly string[]) => addresses.filter((ip) => families.includes(getIpFamily(ip)));
   for (const port of spec.ports ?? []) {
     const protocol = port.protocol ?? "TCP";
     if (protocol !== "TCP" && protocol !== "UDP") continue;
     const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? port.port}`;
-    const endpoints = endpointsOf(slices, port.name ?? "", protocol, node.nodeName);
+    const endpoints = findEndpoints(slices, port.name ?? "", protocol, node.nodeName);
     const shared = (address: string) => node.sharesPorts || node.nodePortAddresses.includes(address);
     const rule = (address: string, number: number, local: boolean, preserveSource: readonly string[]): Rule => ({
       key: `${protocol} ${joinHostPort(address, number)}`,
@@ -103,17 +103,17 @@ function reservedForHostPod(endpoints: readonly PortEndpoint[], port: number, no
 }
 
 function backendsFor(endpoints: readonly PortEndpoint[], address: string, local: boolean, topology: NodeTopology): string[] {
-  const family = familyOf(address);
+  const family = getIpFamily(address);
   return chooseBackends(
-    endpoints.filter((e) => familyOf(e.ip) === family),
+    endpoints.filter((e) => getIpFamily(e.ip) === family),
     local,
     topology,
   );
 }
 
 function servingFor(endpoints: readonly PortEndpoint[], address: string): string[] {
-  const family = familyOf(address);
-  return endpoints.filter((e) => (e.ready || e.servingTerminating) && familyOf(e.ip) === family).map((e) => joinHostPort(e.ip, e.port));
+  const family = getIpFamily(address);
+  return endpoints.filter((e) => (e.ready || e.servingTerminating) && getIpFamily(e.ip) === family).map((e) => joinHostPort(e.ip, e.port));
 }
 
 function clusterIPs(service: Service): string[] {

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { familyOf, formatCidr, type Logger, mustParseCidr } from "@flotilla/base";
+import { formatCidr, getIpFamily, type Logger, mustParseCidr } from "@flotilla/base";
 import { canHaveAliases, createSockets, Listeners } from "@flotilla/forwarding";
 import { ip, makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { ClientAddresses } from "./client-addresses.ts";
@@ -38,7 +38,7 @@ export async function userspaceMode(deps: ModeDeps, { podRanges, routes, retry =
  * than spawning `ip` or nft.
  */
 async function cleanUpKernelMode(range: string, log: Logger): Promise<void> {
-  const family = familyOf(range);
+  const family = getIpFamily(range);
   if (family === "IPv4" && !isLocalRange(readFileSync("/proc/net/fib_trie", "utf8"), range)) return;
   const hadRoute = await ip(range, `route delete local ${range} dev lo`).then(
     () => true,

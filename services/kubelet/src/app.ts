@@ -2,7 +2,7 @@ import type { Component, MainDeps } from "@flotilla/process";
 import type { KubeletConfig } from "./config.ts";
 import type { ObservedPod } from "./cri/observed.ts";
 import type { KubeletDeps } from "./deps.ts";
-import { messageOf } from "./errors.ts";
+import { formatError } from "./errors.ts";
 import type { Host } from "./host/host.ts";
 import { createLinuxHost, type LinuxDeps } from "./host/linux.ts";
 import { Kubelet } from "./kubelet.ts";
@@ -44,7 +44,7 @@ export async function createKubelet(
   const node = server.port >= 0 ? await serve() : undefined;
   kubelet.start(node?.port ?? 0);
   const podResources = startPodResources(kubelet.components, config.rootDirectory).catch((error) => {
-    baseDeps.log.error("could not start the pod resources server", { error: messageOf(error) });
+    baseDeps.log.error("could not start the pod resources server", { error: formatError(error) });
     return undefined;
   });
   return {

@@ -14,7 +14,7 @@ import { MirrorClient } from "./sources/mirror-pods.ts";
 import { PodAdmitter } from "./sources/pod-admitter.ts";
 import { createPodCallbacks } from "./sources/pod-callbacks.ts";
 import { PodConfig } from "./sources/pod-config.ts";
-import { PodManager, podsOf } from "./sources/pod-manager.ts";
+import { PodManager, selectNodePods } from "./sources/pod-manager.ts";
 import { StatusManager } from "./status/status-manager.ts";
 import { PodWorkers } from "./worker/pod-workers.ts";
 
@@ -35,7 +35,9 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   const node = new LocalNode(host, config);
   const { network } = host;
   const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
-  const podManager = new PodManager(api?.informers.informer(Pods, { ...podsOf(nodeName), consistentRead: config.consistentPodList }));
+  const podManager = new PodManager(
+    api?.informers.informer(Pods, { ...selectNodePods(nodeName), consistentRead: config.consistentPodList }),
+  );
   const status = new StatusManager(
     { clock, random, log, client: api?.client, apiPod: (pod) => podManager.apiPod(pod) },
     shutdown,

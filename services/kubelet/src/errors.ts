@@ -56,12 +56,12 @@ export class PodRejectionError extends Error {
 }
 
 /** Returns the message of anything that was thrown. A gRPC error is formatted as upstream does it. */
-export function messageOf(error: unknown): string {
+export function formatError(error: unknown): string {
   if (error instanceof RpcError) return goError(error.code, error.message);
   return (error as Error | undefined)?.message ?? String(error);
 }
 
 /** Returns the message of a runtime that could not create or start a container. As upstream, it omits the code of gRPC. */
-export const runtimeMessageOf = (error: unknown): string => (error instanceof RpcError ? error.message : messageOf(error));
+export const getRuntimeMessage = (error: unknown): string => (error instanceof RpcError ? error.message : formatError(error));
 
 export const isRpcNotFound = (error: unknown): boolean => error instanceof RpcError && error.code === Code.NOT_FOUND;

@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { Checkpoint } from "./checkpoint.ts";
 import type { Pod } from "./pods/pod.ts";
-import { userNamespaceOf } from "./pods/user-ids.ts";
+import { buildUserNamespace } from "./pods/user-ids.ts";
 import { writeAtomically } from "./volumes/atomic-writer.ts";
 import { prepareHostPath } from "./volumes/host-path.ts";
 
@@ -33,7 +33,7 @@ test("a pod doesn't get the user IDs of another pod whose record is unreadable",
   const root = temporaryDirectory(t);
   unreadable(join(root, "other/userns"));
   const pod: Pod = { metadata: { name: "p", namespace: "default", uid: "new" }, spec: { hostUsers: false, containers: [] } };
-  assert.throws(() => userNamespaceOf(pod, root), { code: "ELOOP" });
+  assert.throws(() => buildUserNamespace(pod, root), { code: "ELOOP" });
 });
 
 test("a hostPath that can't be examined fails with the real error", async (t) => {

@@ -2,7 +2,7 @@ import { createComponents, type KubeletComponents } from "./components.ts";
 import type { KubeletConfig } from "./config.ts";
 import { runPleg } from "./cri/pleg.ts";
 import type { KubeletDeps } from "./deps.ts";
-import { messageOf } from "./errors.ts";
+import { formatError } from "./errors.ts";
 import type { Pod } from "./pods/pod.ts";
 import { runHousekeeping } from "./sources/housekeeping.ts";
 import { startNode } from "./start-node.ts";
@@ -32,7 +32,7 @@ export class Kubelet {
     const { podCache, runtime, devices } = workerDeps;
     const { pollPeriodMs } = this.config;
     const nodeChanged = () => emitters.node.send();
-    devices.start().catch((error) => log.error("device plugins cannot register", { error: messageOf(error) }));
+    devices.start().catch((error) => log.error("device plugins cannot register", { error: formatError(error) }));
     if (this.config.podCIDRs.length > 0) void network.update({ podCIDRs: this.config.podCIDRs }).then(nodeChanged);
     void runtimeWatch.run(nodeChanged, signal, pollPeriodMs);
     const relisted = (healthy: boolean, tookMs: number) => {

@@ -6,9 +6,9 @@ import { startTraced } from "@flotilla/tracing";
 import { settingsOfPairs } from "@flotilla/tracing/settings.ts";
 import { createKubelet } from "./app.ts";
 import { bootstrap } from "./bootstrap/bootstrap.ts";
-import { expiryOf, renewCertificate } from "./bootstrap/renew.ts";
+import { getExpiry, renewCertificate } from "./bootstrap/renew.ts";
 import { readNodeLimits } from "./cgroups/node-cgroup.ts";
-import { configOf, type KubeletFlags } from "./configuration/from-flags.ts";
+import { buildKubeletConfig, type KubeletFlags } from "./configuration/from-flags.ts";
 import { withConfigFile } from "./configuration/read.ts";
 import { withCpuQuotaCap } from "./cri/cpu-quota-cap.ts";
 import { multiplexRuntimes } from "./cri/multiplexer.ts";
@@ -21,7 +21,7 @@ import { systemBindMount } from "./volumes/sub-path-mount.ts";
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
-  const config = await configOf(flags, deps);
+  const config = await buildKubeletConfig(flags, deps);
   const others = Object.entries(flags["runtime-handler-endpoints"]).map(
     ([handler, endpoint]) => [handler, connectRuntime(endpoint, deps.clock, flags["runtime-request-timeout"], deps.tracer)] as const,
   );
@@ -53,7 +53,7 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const stopped = new AbortController();
   if (client && flags["rotate-certificates"]) {
     const certificateConfig = { directory: flags["cert-dir"], nodeName: config.nodeName };
-    const onFailure = kubelet.metrics.observeClientCertificate(expiryOf(kubeconfig?.tls.cert, deps.log));
+    const onFailure = kubelet.metrics.observeClientCertificate(getExpiry(kubeconfig?.tls.cert, deps.log));
     // The supervisor restarts the kubelet. Pods keep running in the meantime.
     void renewCertificate({ ...deps, onFailure }, client, certificateConfig, stopped.signal).then(
       (renewed) => renewed && process.kill(process.pid, "SIGTERM"),

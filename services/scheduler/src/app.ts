@@ -10,7 +10,7 @@ import { PodNominator } from "./nominations.ts";
 import { reportGated } from "./outcome.ts";
 import type { ClusterEvent } from "./plugin.ts";
 import { Scheduler } from "./scheduler.ts";
-import { schedulerOf } from "./scheduler-name.ts";
+import { getSchedulerName } from "./scheduler-name.ts";
 import { type QueueBackoff, SchedulingQueue } from "./scheduling-queue.ts";
 import { createSources } from "./sources.ts";
 
@@ -65,7 +65,7 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
     schedules: (name) => running.has(name),
     notify: () => scheduler.notify(),
     gated(pod) {
-      const profile = running.get(schedulerOf(pod));
+      const profile = running.get(getSchedulerName(pod));
       if (profile && scheduler.isRunning()) void reportGated(profile.deps, pod);
     },
   });

@@ -2,7 +2,7 @@ import type { Node, Pod, Stored } from "@flotilla/api";
 import type { Amounts } from "@flotilla/api/scheduling/index.ts";
 import { ClusterIndex, NodeInfo, podKey, Snapshot } from "@flotilla/api/scheduling/index.ts";
 import { assert } from "@flotilla/base";
-import { alternatingZones, zoneOf } from "./zones.ts";
+import { alternatingZones, getZone } from "./zones.ts";
 
 /**
  * Owns the scheduler's view of the nodes and their pods. Invariants:
@@ -37,7 +37,7 @@ export class Cache {
   setNode(node: Stored<Node>): void {
     const { name } = node.metadata;
     const info = this.byName.get(name);
-    if (!info || zoneOf(info.node) !== zoneOf(node)) this.ordered = undefined;
+    if (!info || getZone(info.node) !== getZone(node)) this.ordered = undefined;
     if (info) {
       this.index.countImages(info, -1);
       info.setNode(node);

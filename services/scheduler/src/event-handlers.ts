@@ -3,7 +3,7 @@ import type { Cache } from "./cache.ts";
 import type { PodNominator } from "./nominations.ts";
 import type { ClusterEvent } from "./plugin.ts";
 import { awaitsClaims } from "./plugins/dynamic-resources.ts";
-import { schedulerOf } from "./scheduler-name.ts";
+import { getSchedulerName } from "./scheduler-name.ts";
 import type { SchedulingQueue } from "./scheduling-queue.ts";
 import type { SchedulerSources } from "./sources.ts";
 
@@ -46,7 +46,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
       const event = storeBound(deps, pod, old);
       return event && notify(event);
     }
-    if (!deps.schedules(schedulerOf(pod))) return;
+    if (!deps.schedules(getSchedulerName(pod))) return;
     if (isPodTerminating(pod)) return onPodTerminating(pod, old);
     if (isGated(pod)) return deps.gated(pod);
     if (awaitsClaims(pod)) return;

@@ -29,7 +29,7 @@ import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
 import { startTraced } from "@flotilla/tracing";
 import { readTracingFile, TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
 import { createScheduler } from "./app.ts";
-import { backoffOf, withElection } from "./configuration/process-settings.ts";
+import { getBackoff, withElection } from "./configuration/process-settings.ts";
 import { plainProfile, readConfiguration } from "./configuration/read.ts";
 import { connectExtender } from "./extenders/http.ts";
 import { DEFAULT_PLUGINS } from "./plugins/index.ts";
@@ -84,7 +84,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     {
       profiles: configuration?.profiles ?? [plainProfile(flags["scheduler-name"], plugins)],
       ...(document
-        ? { extenders: (document.extenders ?? []).map((each) => connectExtender(each, readFile)), backoff: backoffOf(document) }
+        ? { extenders: (document.extenders ?? []).map((each) => connectExtender(each, readFile)), backoff: getBackoff(document) }
         : {}),
     },
   );

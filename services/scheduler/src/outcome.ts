@@ -2,7 +2,7 @@ import { findCondition, isNotFound, isPodTerminating, type KubeObject, type Pod,
 import { type Clock, type Logger, rfc3339, type Tracer } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import type { Extender } from "./extenders/extender.ts";
-import { schedulerOf } from "./scheduler-name.ts";
+import { getSchedulerName } from "./scheduler-name.ts";
 import { podSpan } from "./tracing.ts";
 
 export interface OutcomeDeps {
@@ -71,7 +71,7 @@ export function reportSkipped({ recorder }: OutcomeDeps, pod: Pod): void {
 
 /** Marks and deletes the victims. If one can't be deleted, deleting the rest would be pointless, so it stops and resolves to false. */
 export async function evict(deps: OutcomeDeps, preemptor: Pod, nodeName: string, victims: readonly Pod[]): Promise<boolean> {
-  const message = `${schedulerOf(preemptor)}: preempting to accommodate a higher priority pod`;
+  const message = `${getSchedulerName(preemptor)}: preempting to accommodate a higher priority pod`;
   const now = rfc3339(deps.clock.now());
   const why = { type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler", message, lastTransitionTime: now };
   for (const victim of victims) {

@@ -13,7 +13,7 @@ import { bind, evict, nominate, type OutcomeDeps, reportPreemptedInMemory, repor
 import type { Cycle, Listers, Plugin } from "./plugin.ts";
 import { PreBinds } from "./pre-binds.ts";
 import { cheapest, type Preemption, preempt } from "./preempt.ts";
-import { schedulerOf } from "./scheduler-name.ts";
+import { getSchedulerName } from "./scheduler-name.ts";
 import type { SchedulingQueue } from "./scheduling-queue.ts";
 import { decisionAttributes, podSpan } from "./tracing.ts";
 
@@ -147,7 +147,7 @@ export class Scheduler {
       return;
     }
     if (decision.kind === "none") {
-      metrics.attempted(schedulerOf(pod), "unschedulable", this.secondsSince(startedMs));
+      metrics.attempted(getSchedulerName(pod), "unschedulable", this.secondsSince(startedMs));
       this.unschedulable(cycle, { ...profile, framework }, decision);
       return;
     }
@@ -172,7 +172,7 @@ export class Scheduler {
   }
 
   private profileOf(pod: Pod): RunningProfile {
-    const profile = this.components.profiles.get(schedulerOf(pod));
+    const profile = this.components.profiles.get(getSchedulerName(pod));
     assert(profile, "only pods with a profile are queued");
     return profile;
   }
@@ -310,7 +310,7 @@ export class Scheduler {
     try {
       const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(podAmounts(pod).requested));
       await bind(this.profileOf(pod).deps, pod, nodeName, binders);
-      metrics.attempted(schedulerOf(pod), "scheduled", this.secondsSince(startedMs));
+      metrics.attempted(getSchedulerName(pod), "scheduled", this.secondsSince(startedMs));
       if (history) metrics.podScheduled(history.attempts, this.secondsSince(history.queuedMs));
       queue.remove(pod);
     } catch (error) {
@@ -331,7 +331,7 @@ export class Scheduler {
 
   /** Requeues the pod with backoff after an error that is unrelated to the nodes. */
   private async failed(pod: Pod, why: string, startedMs: number): Promise<void> {
-    this.components.metrics.attempted(schedulerOf(pod), "error", this.secondsSince(startedMs));
+    this.components.metrics.attempted(getSchedulerName(pod), "error", this.secondsSince(startedMs));
     this.deps.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
     this.components.queue.retry(pod);
     void this.clearNomination(pod);

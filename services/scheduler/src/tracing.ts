@@ -1,10 +1,10 @@
-import { type Pod, traceparentOf } from "@flotilla/api";
+import { getTraceparent, type Pod } from "@flotilla/api";
 import type { Clock, SpanAttributes, SpanOptions } from "@flotilla/base";
 import type { Decision } from "./decide.ts";
 
 /** Returns the options of a span that continues the trace of the pod's creation, or begins a new one. */
 export const podSpan = (clock: Clock, pod: Pod, more?: SpanAttributes): SpanOptions => ({
-  parent: traceparentOf(pod, clock.now()),
+  parent: getTraceparent(pod, clock.now()),
   attributes: { "k8s.namespace.name": pod.metadata.namespace, "k8s.pod.name": pod.metadata.name, "k8s.pod.uid": pod.metadata.uid, ...more },
 });
 

@@ -2,7 +2,7 @@ import type { Node } from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 
 /** Returns a key that is the same for all nodes of a zone. Zones of different regions may have the same name. */
-export function zoneOf({ metadata: { labels = {} } }: Node): string {
+export function getZone({ metadata: { labels = {} } }: Node): string {
   const label = (name: string) => labels[`failure-domain.beta.kubernetes.io/${name}`] ?? labels[`topology.kubernetes.io/${name}`] ?? "";
   return `${label("region")}/${label("zone")}`;
 }
@@ -12,7 +12,7 @@ export function alternatingZones(nodes: Iterable<NodeInfo>): NodeInfo[] {
   const seen = new Map<string, number>();
   const rounds: NodeInfo[][] = [];
   for (const info of nodes) {
-    const zone = zoneOf(info.node);
+    const zone = getZone(info.node);
     const round = seen.get(zone) ?? 0;
     seen.set(zone, round + 1);
     rounds[round] ??= [];

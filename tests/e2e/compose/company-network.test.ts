@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { TLSSocket } from "node:tls";
 import { joinSockets } from "@flotilla/forwarding/tunnel.ts";
-import { imageOf, layerOf } from "@flotilla/oci/testing/images.ts";
+import { createLayer, createTestImage } from "@flotilla/oci/testing/images.ts";
 import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { createCa, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
@@ -19,8 +19,8 @@ const MIRROR = "mirror.company.example";
 
 test("a node pulls an image through the proxy, from a mirror that has a certificate of the company's CA", async (t) => {
   const registry = await startRegistry();
-  const layer = await layerOf([{ name: "sleep", mode: 0o755 }, readFileSync("/bin/busybox")]);
-  registry.push("library/sleeper:1", imageOf([layer], { Cmd: ["/sleep", "9999"] }));
+  const layer = await createLayer([{ name: "sleep", mode: 0o755 }, readFileSync("/bin/busybox")]);
+  registry.push("library/sleeper:1", createTestImage([layer], { Cmd: ["/sleep", "9999"] }));
 
   const env = { nowMs: systemClock.now(), random: systemRandom };
   const ca = createCa("company", env);

@@ -7,7 +7,7 @@ import { eventually } from "@flotilla/testing";
 import { busyboxRootfs } from "../../support/images.ts";
 import { ok, run } from "../../support/run.ts";
 import { areReady, compose, dir, kubectl, PROJECT, removeCluster, STARTUP_TIMEOUT_MS, startCluster } from "../compose/cluster.ts";
-import { type ContractCluster, commandsOf, connect, nodeContract, terminalCommand } from "./contract.ts";
+import { type ContractCluster, connect, createCommands, nodeContract, terminalCommand } from "./contract.ts";
 
 const FLOTILLA = `${PROJECT}_flotilla_1`;
 const WORKER = `${PROJECT}_worker_1`;
@@ -36,7 +36,7 @@ const contract: ContractCluster = {
   inTerminal: (args, stdin) => run("docker", ["exec", "-i", FLOTILLA, "script", ...terminalCommand(["flotilla", ...args])], { stdin }),
   kubectl: (...args) => kubectl("--request-timeout=0", ...args),
 };
-const { flotilla, node, component } = commandsOf(contract);
+const { flotilla, node, component } = createCommands(contract);
 const becomes = (name: string, state: string | undefined) =>
   eventually(`${name} is ${state ?? "gone"}`, async () => (await node(name))?.state === state, STARTUP_TIMEOUT_MS);
 const isReachable = async () => (await connect(contract, "cp1", "worker1", 10)) === 0;

@@ -29,7 +29,7 @@ export const terminalCommand = (argv: readonly string[]): string[] => [
 ];
 
 /** Runs `flotilla` commands for a contract test, and reads the cluster's status. */
-export function commandsOf(cluster: Pick<ContractCluster, "flotilla">) {
+export function createCommands(cluster: Pick<ContractCluster, "flotilla">) {
   const flotilla = async (...args: string[]): Promise<string> => {
     const { code, stdout, stderr } = await cluster.flotilla(args);
     assert.equal(code, 0, `flotilla ${args.join(" ")}: ${stdout}${stderr}`);
@@ -57,7 +57,7 @@ export function nodeContract(cluster: ContractCluster): void {
 
 function shellContract(cluster: ContractCluster): void {
   const { worker } = cluster;
-  const { flotilla } = commandsOf(cluster);
+  const { flotilla } = createCommands(cluster);
 
   test("a shell has the node's hostname and processes", async () => {
     assert.equal(await flotilla("ssh", worker, "hostname"), `${worker}\n`);
@@ -86,7 +86,7 @@ function shellContract(cluster: ContractCluster): void {
 
 function processContract(cluster: ContractCluster): void {
   const { worker, controlPlane } = cluster;
-  const { flotilla, component } = commandsOf(cluster);
+  const { flotilla, component } = createCommands(cluster);
   const isRestarted = async (name: string, pid: number | undefined) => {
     const now = await component(name);
     return now?.state === "running" && now.pid !== pid;
@@ -130,14 +130,14 @@ export async function connect(
   to: string,
   timeoutSeconds: number,
 ): Promise<number> {
-  const address = (await commandsOf(cluster).node(to))?.address;
+  const address = (await createCommands(cluster).node(to))?.address;
   const curl = `curl --insecure --silent --max-time ${timeoutSeconds} https://${address}:10250`;
   return (await cluster.flotilla(["ssh", from, curl])).code;
 }
 
 function networkContract(cluster: ContractCluster): void {
   const { worker, controlPlane } = cluster;
-  const { flotilla } = commandsOf(cluster);
+  const { flotilla } = createCommands(cluster);
   const isConnected = async () => (await connect(cluster, controlPlane, worker, 60)) === 0;
   const reports = (effect: RegExp) => eventually("the fault reports its effect", async () => effect.test(await flotilla("chaos", "ls")));
 
@@ -162,7 +162,7 @@ function networkContract(cluster: ContractCluster): void {
 /** What needs flotillad's tools and proxies on the node. */
 function managedContract(cluster: ContractCluster): void {
   const { worker, controlPlane } = cluster;
-  const { flotilla, component } = commandsOf(cluster);
+  const { flotilla, component } = createCommands(cluster);
 
   test("systemctl stops and starts the kubelet, whose log can be read meanwhile", async () => {
     await flotilla("ssh", worker, "systemctl stop kubelet");
@@ -193,7 +193,7 @@ function managedContract(cluster: ContractCluster): void {
 
 function powerContract(cluster: ContractCluster): void {
   const { worker, controlPlane } = cluster;
-  const { flotilla, node, component } = commandsOf(cluster);
+  const { flotilla, node, component } = createCommands(cluster);
 
   test("a paused node keeps its processes", async () => {
     const before = await component(`kubelet-${worker}`);

@@ -5,7 +5,7 @@ import { kubectl } from "@flotilla/testing/clients.ts";
 import { FLOTILLA } from "../../support/run.ts";
 import { type Host, Lan } from "../hosts/lan.ts";
 import { success } from "../hosts/upstream-node.ts";
-import { type ContractCluster, commandsOf, nodeContract, terminalCommand } from "./contract.ts";
+import { type ContractCluster, createCommands, nodeContract, terminalCommand } from "./contract.ts";
 
 describe("nodes as hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const lan = new Lan();
@@ -18,7 +18,7 @@ describe("nodes as hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "
     inTerminal: (args, stdin) => berlin.try("script", terminalCommand([FLOTILLA, ...args]), { stdin }),
     kubectl: async (...args) => success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...args])),
   };
-  const { flotilla } = commandsOf(contract);
+  const { flotilla } = createCommands(contract);
 
   before(async () => {
     berlin = await lan.addHost("berlin");

@@ -8,7 +8,7 @@ import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { run } from "../../support/run.ts";
 import { USERS } from "../../support/users.ts";
-import { type ContractCluster, commandsOf, nodeContract, terminalCommand } from "./contract.ts";
+import { type ContractCluster, createCommands, nodeContract, terminalCommand } from "./contract.ts";
 
 for (const { who, uid, skip } of USERS) {
   describe(`nodes as namespaces, by ${who}`, { concurrency: 1, skip }, () => {
@@ -21,7 +21,7 @@ for (const { who, uid, skip } of USERS) {
       inTerminal: (args, stdin) => run("script", terminalCommand(cluster.command(args).flat()), { stdin, env }),
       kubectl: (...args) => cluster.fastKubectl(...args),
     };
-    const { flotilla, component } = commandsOf(contract);
+    const { flotilla, component } = createCommands(contract);
     before(() => cluster.flotilla(["up", "--control-planes", "1", "--workers", "1", "--runtime", "process"]));
     after(() => cluster.destroy());
 

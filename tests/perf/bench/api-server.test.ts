@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { childrenOf, commandLine } from "@flotilla/process/proc.ts";
+import { commandLine, listChildren } from "@flotilla/process/proc.ts";
 import { BenchApiServer } from "./api-server.ts";
 
 /** The command lines of the API servers and etcd members that this process started and that are still running. */
 const running = (): string[] =>
-  childrenOf(process.pid)
+  listChildren(process.pid)
     .map((pid) => commandLine(pid))
     .filter((line) => /apiserver|etcd-source-/.test(line));
 

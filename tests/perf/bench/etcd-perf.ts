@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster, type Kind } from "../../../services/etcd/src/testing/processes.ts";
-import { termOf } from "./etcd-requests.ts";
+import { readTerm } from "./etcd-requests.ts";
 import { median, round } from "./measure.ts";
 
 export type PerfLoad = "m" | "l" | "xl";
@@ -27,7 +27,7 @@ export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfMetrics
   try {
     const leader = await waitForLeader(clients);
     const pids = cluster.members.map((m) => m.process!.pid!);
-    const term = await termOf(clients[leader]!);
+    const term = await readTerm(clients[leader]!);
     const cpu = pids.map(cpuMs);
     const output = await etcdctl(
       cluster.members.map((m) => m.clientUrl),
@@ -44,7 +44,7 @@ export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfMetrics
       memoryMb: round(median(memory), 0),
       leaderMemoryMb: round(memory[leader]!, 0),
       cpuUsPerWrite: round((usedMs * 1000) / (writesPerSecond * 60), 0),
-      elections: (await termOf(clients[leader]!)) - term,
+      elections: (await readTerm(clients[leader]!)) - term,
     };
   } finally {
     for (const c of clients) c.close();

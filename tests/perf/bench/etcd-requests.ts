@@ -96,7 +96,7 @@ export async function memberId(client: EtcdClient): Promise<string> {
 }
 
 /** Returns the current Raft term. If it has changed, there was an election. */
-export async function termOf(client: EtcdClient): Promise<number> {
+export async function readTerm(client: EtcdClient): Promise<number> {
   const r = new Reader(await client.call("/etcdserverpb.Maintenance/Status", Buffer.alloc(0)));
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
     if (tag === 0x30) return r.int();

@@ -1,7 +1,7 @@
 // Measures how long the process runtime and Docker take to pull and unpack the same image of 200 MB from the same registry.
 import { randomBytes } from "node:crypto";
 import { startRuntime } from "@flotilla/cri/testing/runtime.ts";
-import { imageOf, layerOf, type TestEntry } from "@flotilla/oci/testing/images.ts";
+import { createLayer, createTestImage, type TestEntry } from "@flotilla/oci/testing/images.ts";
 import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { ok } from "../../support/run.ts";
 import { median, round, timedSeconds } from "./measure.ts";
@@ -17,7 +17,7 @@ function layer(index: number): Promise<Buffer> {
     const content = Buffer.concat([randomBytes(FILE_BYTES * 0.4), Buffer.alloc(FILE_BYTES * 0.6, `${index} ${i}`)]);
     return [`usr/lib/${index}/${i % 20}/${i}`, content];
   });
-  return layerOf(...entries);
+  return createLayer(...entries);
 }
 
 /** Pulls the image with a new runtime whose store is empty. The start of the runtime isn't measured. */
@@ -39,7 +39,7 @@ async function docker(image: string): Promise<number> {
 export default async function bench(args: string[]): Promise<Record<string, unknown>> {
   const runs = Number(args[0] ?? 3);
   const registry = await startRegistry();
-  registry.push("bench:1", imageOf(await Promise.all(Array.from({ length: LAYERS }, (_, i) => layer(i))), { Cmd: ["/none"] }));
+  registry.push("bench:1", createTestImage(await Promise.all(Array.from({ length: LAYERS }, (_, i) => layer(i))), { Cmd: ["/none"] }));
   const image = `${registry.host}/bench:1`;
   const [process, raw]: [number[], number[]] = [[], []];
   try {

@@ -2,7 +2,7 @@
 // and writes a report with a timeline of every run.
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { reportOf } from "../../../services/etcd/src/integration/report.ts";
+import { formatReport } from "../../../services/etcd/src/integration/report.ts";
 import { type HistoryOutcome, runHistory } from "../../../services/etcd/src/integration/run.ts";
 
 const RUN_MS = 40_000;
@@ -33,7 +33,7 @@ export default async function soak(argv: string[]): Promise<number> {
     const verdict = outcome.violations.length > 0 ? "VIOLATION" : (outcome.undecided ?? "linearizable");
     console.log(`seed ${seed}: ${members} members, ${operations.length} operations, ${outcome.events} events: ${verdict}`);
     for (const v of outcome.violations) console.log(v);
-    writeFileSync(values.report, reportOf(outcomes));
+    writeFileSync(values.report, formatReport(outcomes));
   }
   console.log(`report: ${values.report}`);
   return outcomes.some((o) => o.violations.length > 0) ? 1 : 0;

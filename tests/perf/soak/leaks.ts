@@ -12,8 +12,8 @@ import { growingCollections, type Snapshot } from "./leaks/collection-growth.ts"
 import { makeConnections } from "./leaks/connections.ts";
 import { runContainers } from "./leaks/containers.ts";
 import { EtcdLeaders } from "./leaks/etcd-leaders.ts";
-import { growthOf, type Point } from "./leaks/growth.ts";
-import { reportOf } from "./leaks/report.ts";
+import { computeGrowth, type Point } from "./leaks/growth.ts";
+import { formatReport } from "./leaks/report.ts";
 import { SimulatedNodes, send } from "./leaks/simulated-nodes.ts";
 
 /** How many pods there are at a time. */
@@ -82,10 +82,10 @@ export default async function soak(argv: string[]): Promise<number> {
         `round ${round} of ${rounds}: ${workSeconds.toFixed(0)} s of work, ${((performance.now() - beganMs) / 1000).toFixed(0)} s in all`,
       );
       if (points.length < 3) continue;
-      const growths = growthOf(points);
+      const growths = computeGrowth(points);
       const collections = growingCollections(snapshots);
       leaks = collections.length > 0 || growths.some((growth) => growth.leaks);
-      writeFileSync(values.report, reportOf(growths, collections));
+      writeFileSync(values.report, formatReport(growths, collections));
     }
     testbed.close();
     console.log(readFileSync(values.report, "utf8"));

@@ -8,7 +8,7 @@ import { parseArgs } from "node:util";
 import { buildPlayground } from "@flotilla/testing/programs.ts";
 import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { busyHour } from "./tab/busy-hour.ts";
-import { growthOf, type Snapshot } from "./tab/flat.ts";
+import { computeGrowth, type Snapshot } from "./tab/flat.ts";
 import { openChromium, openFirefox } from "./tab/tabs.ts";
 
 const MINUTE_MS = 60_000;
@@ -45,7 +45,7 @@ export default async function soak(argv: string[]): Promise<number> {
       const sizes = Object.entries(snapshot.memory).map(([what, bytes]) => `${what} ${megabytes(bytes)}`);
       console.log(`${snapshot.minutes.toFixed(0)} min: ${sizes.join(", ")}. ${await tab.evaluate(STATE)}`);
     }
-    const growths = growthOf(snapshots);
+    const growths = computeGrowth(snapshots);
     for (const { what, beforeBytes, afterBytes, isFlat } of growths)
       console.log(`${what}: ${megabytes(beforeBytes)}, then ${megabytes(afterBytes)}: ${isFlat ? "flat" : "IT GROWS"}`);
     return growths.every(({ isFlat }) => isFlat) ? 0 : 1;

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@flotilla/api";
 import type { Acknowledged, StaleRead } from "../load/user.ts";
-import { type ObjectHistory, objectOf } from "../world/object-history.ts";
+import { type ObjectHistory, parseObject } from "../world/object-history.ts";
 
 /**
  * Checks that nothing acknowledged is lost: each confirmed write is in the history at its revision, each confirmed deletion has
@@ -21,7 +21,7 @@ export function checkAcknowledged(
   for (const one of acknowledged) {
     if (one.kind === "deleted") continue;
     const events = byRevision.get(one.revision) ?? [];
-    if (!events.some((event) => objectOf<KubeObject>(event).metadata?.uid === one.uid)) {
+    if (!events.some((event) => parseObject<KubeObject>(event).metadata?.uid === one.uid)) {
       return `${one.user} ${one.what}, which was confirmed at revision ${one.revision} but is not there`;
     }
   }

@@ -85,5 +85,5 @@ const endpoints: Check = (written) => {
 const CHECKS: readonly Check[] = [nodes, deployments, replicaSets, statefulSets, jobs, pods, endpoints];
 
 /** Returns everything that a cluster without faults still has to do. */
-export const unfinished = (written: ObjectHistory): string[] =>
+export const listUnfinished = (written: ObjectHistory): string[] =>
   CHECKS.flatMap((check) => check(written)).filter((problem): problem is string => problem !== undefined);

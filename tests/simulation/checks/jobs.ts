@@ -1,6 +1,6 @@
 import type { Job, Pod } from "@flotilla/api";
 import { TRACKING_FINALIZER } from "@flotilla/controller-manager";
-import { type ObjectHistory, objectOf } from "../world/object-history.ts";
+import { type ObjectHistory, parseObject } from "../world/object-history.ts";
 
 /**
  * Checks that each finished Job has counted each of its pods, and each of them once. A pod that was deleted while it ran counts as
@@ -10,7 +10,7 @@ export function checkJobs(objectHistory: ObjectHistory): string | undefined {
   const pods = new Map<string, Set<string>>();
   for (const event of objectHistory.changes("pods")) {
     if (event.type === "delete") continue;
-    const pod = objectOf<Pod>(event);
+    const pod = parseObject<Pod>(event);
     const owner = pod.metadata.ownerReferences?.find(({ kind }) => kind === "Job")?.uid;
     if (!owner) continue;
     const counted = pods.get(owner) ?? new Set();

@@ -49,7 +49,7 @@ export class ObjectHistory {
   objects<T = KubeObject>(resource: string): T[] {
     const newest = new Map<string, WatchedEvent>();
     for (const event of this.changes(resource)) newest.set(event.key, event);
-    return [...newest.values()].flatMap((event) => (event.type === "put" ? [objectOf<T>(event)] : []));
+    return [...newest.values()].flatMap((event) => (event.type === "put" ? [parseObject<T>(event)] : []));
   }
 
   private trace({ type, key, mod, value = "", prev }: WatchedEvent): void {
@@ -64,7 +64,7 @@ export class ObjectHistory {
 }
 
 /** Parses an object and adds its resource version, which isn't stored. */
-export function objectOf<T = KubeObject>({ value, mod }: WatchedEvent): T {
+export function parseObject<T = KubeObject>({ value, mod }: WatchedEvent): T {
   const object = JSON.parse(Buffer.from(value!, "latin1").toString()) as KubeObject;
   object.metadata.resourceVersion = String(mod);
   return object as T;

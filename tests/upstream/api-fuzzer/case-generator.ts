@@ -2,7 +2,7 @@
 import { type Random, seededRandom } from "@flotilla/base";
 import type { Case, Change, CreatedObject } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
-import { damaged, pick } from "./damage.ts";
+import { damageField, pick } from "./damage.ts";
 import { grown } from "./grow.ts";
 import { nextChange, paginationRequests } from "./lifecycle.ts";
 import { everyField } from "./sweep.ts";
@@ -80,7 +80,7 @@ export class CaseGenerator {
     const choice = random.next();
     const isEmpty = Object.keys(object).length === EMPTY_FIELDS;
     const isGrown = isEmpty || (choice >= DAMAGED_FRACTION && choice < DAMAGED_FRACTION + GROWN_FRACTION);
-    const create = isGrown ? grown(object, random) : choice < DAMAGED_FRACTION ? damaged(object, random) : object;
+    const create = isGrown ? grown(object, random) : choice < DAMAGED_FRACTION ? damageField(object, random) : object;
     // A default PriorityClass would change the pods of other cases.
     delete create["globalDefault"];
     if (SERVER_SETTINGS.has(object.kind) || NAMELESS.has(object.kind)) return { create, changes: [], dryRun: true };

@@ -1,7 +1,7 @@
 // Sends the requests of a case to upstream's kube-apiserver and to ours, and compares the responses.
 import { setTimeout as sleep } from "node:timers/promises";
 import { ALLOWED, CRASHES, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
-import { type Case, classify, stepsOf, urlsOf, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
+import { buildSteps, type Case, classify, getUrls, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
 import { CaseRunner } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
@@ -55,7 +55,7 @@ export class Comparator {
     const verdicts: Verdict[] = [];
     const flotilla = new CaseRunner(this.flotilla);
     try {
-      for (const step of stepsOf(tried, resource, name)) {
+      for (const step of buildSteps(tried, resource, name)) {
         this.requests++;
         const [expected, actual] = await Promise.all([upstream.send(step), flotilla.send(step)]);
         const verdict = await this.retry(upstream, step, classify(expected, actual, this.allowances));
@@ -64,7 +64,8 @@ export class Comparator {
         if (step.method === "POST" && !accepted(verdict.upstream)) break;
       }
     } finally {
-      if (!tried.dryRun) await this.remove(urlsOf(tried, resource, name), this.upstream ? [this.upstream, this.flotilla] : [this.flotilla]);
+      if (!tried.dryRun)
+        await this.remove(getUrls(tried, resource, name), this.upstream ? [this.upstream, this.flotilla] : [this.flotilla]);
     }
     return verdicts;
   }
@@ -78,7 +79,7 @@ export class Comparator {
     const verdicts = await this.try(tried, resource, name);
     if (!this.upstream || !this.allowances.some((allowed) => allowed.name === NONDETERMINISTIC)) return verdicts;
     for (const pauseMs of PAUSES_MS) {
-      const steps = stepsOf(tried, resource, name).slice(0, verdicts.findLastIndex(({ kind }) => kind !== undefined) + 1);
+      const steps = buildSteps(tried, resource, name).slice(0, verdicts.findLastIndex(({ kind }) => kind !== undefined) + 1);
       if (steps.length === 0) break;
       const upstream = new CaseRunner(this.upstream);
       for (const [index, step] of steps.entries()) {
@@ -89,7 +90,7 @@ export class Comparator {
         // If the object can't be created again, for example because a finalizer has kept the first one, this is another case.
         if (index === 0 && verdict.upstream.status === 409) break;
       }
-      if (!tried.dryRun) await this.remove(urlsOf(tried, resource, name), [this.upstream]);
+      if (!tried.dryRun) await this.remove(getUrls(tried, resource, name), [this.upstream]);
     }
     return verdicts;
   }

@@ -40,7 +40,7 @@ function replacements(old: unknown): unknown[] {
 }
 
 /** Returns a copy of the object with one mutated field. The kind and version stay, since they are part of the URL. */
-export function damaged<T extends object>(object: T, random: Random): T {
+export function damageField<T extends object>(object: T, random: Random): T {
   const copy = structuredClone(object);
   const paths = fieldPaths(copy).filter(([first]) => first !== "apiVersion" && first !== "kind");
   if (paths.length === 0) return copy;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions, decodeBody } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
-import { altered, emptyObjects, grown } from "./grow.ts";
+import { alterField, emptyObjects, grown } from "./grow.ts";
 
 const OBJECTS_PER_KIND = 20;
 
@@ -33,7 +33,7 @@ test("what was there stays as it is, and the same seed makes the same object", (
 test("an altered object has another value in one field", () => {
   const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, immutable: true };
   const random = seededRandom(3);
-  const results = Array.from({ length: 20 }, () => altered(map, random));
+  const results = Array.from({ length: 20 }, () => alterField(map, random));
   assert.deepEqual(new Set(results.map(({ immutable }) => immutable)), new Set([true, false]));
   assert.deepEqual(new Set(results.map(({ metadata }) => metadata.name)), new Set(["a"]));
 });

@@ -1,7 +1,7 @@
 // Adds fields to objects that their authors didn't use, so that every field of every built-in kind is compared at some time.
 
 import { builtinDefinitions } from "@flotilla/api";
-import { enumValues, type Field, isSchemaUnion, type SchemaUnion, type StructType, structOf } from "@flotilla/api/schema/schema.ts";
+import { enumValues, type Field, getStruct, isSchemaUnion, type SchemaUnion, type StructType } from "@flotilla/api/schema/schema.ts";
 import { type Random, randomInt } from "@flotilla/base";
 import type { CreatedObject } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import { pick } from "./damage.ts";
@@ -12,9 +12,9 @@ const DEFINITIONS = builtinDefinitions().all();
 const SCHEMAS = new Map(DEFINITIONS.map(({ group, version, kind, schema }) => [`${group ? `${group}/` : ""}${version}/${kind}`, schema]));
 
 /** Returns the type of an object, or undefined if its kind is a custom one. */
-export function schemaOf({ apiVersion, kind }: CreatedObject): StructType | undefined {
+export function getSchema({ apiVersion, kind }: CreatedObject): StructType | undefined {
   const schema = SCHEMAS.get(`${apiVersion}/${kind}`);
-  return schema === undefined ? undefined : structOf(schema);
+  return schema === undefined ? undefined : getStruct(schema);
 }
 
 /** The fields of metadata that the requests choose themselves. */
@@ -62,7 +62,7 @@ const SCHEMA_UNIONS: Record<SchemaUnion, readonly unknown[]> = {
 
 /** Returns a copy with one to three additional fields. Objects of custom kinds are returned as they are. */
 export function grown<T extends CreatedObject>(object: T, random: Random): T {
-  const schema = schemaOf(object);
+  const schema = getSchema(object);
   if (schema === undefined) return object;
   const copy = structuredClone(object);
   for (let count = 1 + randomInt(random, MAX_FIELDS); count > 0; count--) {
@@ -77,8 +77,8 @@ export function grown<T extends CreatedObject>(object: T, random: Random): T {
 }
 
 /** Returns a copy in which one field that isn't an object has another value of the same type. Custom kinds are returned as they are. */
-export function altered<T extends CreatedObject>(object: T, random: Random): T {
-  const schema = schemaOf(object);
+export function alterField<T extends CreatedObject>(object: T, random: Random): T {
+  const schema = getSchema(object);
   if (schema === undefined) return object;
   const copy = structuredClone(object);
   const places = [...structs(copy, schema)].flatMap(({ tree, type }) =>
@@ -91,9 +91,9 @@ export function altered<T extends CreatedObject>(object: T, random: Random): T {
 }
 
 /** Returns some fields of the status that objects of this kind have, or nothing for kinds without a status. */
-export function statusOf(object: CreatedObject, random: Random): Tree {
-  const status = schemaOf(object)?.fields.get("status");
-  return status?.ref === undefined ? {} : structValue(structOf(status.ref), random, 1);
+export function generateStatus(object: CreatedObject, random: Random): Tree {
+  const status = getSchema(object)?.fields.get("status");
+  return status?.ref === undefined ? {} : structValue(getStruct(status.ref), random, 1);
 }
 
 const isPlain = (field: Field, type: StructType): boolean =>
@@ -122,7 +122,7 @@ function* structs(tree: Tree, type: StructType): Generator<{ tree: Tree; type: S
     const value = tree[field.json];
     if (field.ref === undefined || value === undefined || isStatus(field)) continue;
     const inner = field.container === "one" ? [value] : Object.values(value ?? {});
-    for (const each of inner) if (isTree(each)) yield* structs(each, structOf(field.ref));
+    for (const each of inner) if (isTree(each)) yield* structs(each, getStruct(field.ref));
   }
 }
 
@@ -134,20 +134,20 @@ function makeValue(field: Field, random: Random, depth: number): unknown {
     case "list":
       return Array.from({ length: 1 + randomInt(random, 2) }, element);
     case "map":
-      return { [pick(random, keysOf(field))]: element() };
+      return { [pick(random, getKeys(field))]: element() };
     case "map-of-lists":
       return { [pick(random, KEYS)]: [element()] };
   }
 }
 
 /** Returns the keys that are tried in a field that is a map. */
-export const keysOf = (field: Field): readonly string[] => (field.scalar === "quantity" ? RESOURCES : KEYS);
+export const getKeys = (field: Field): readonly string[] => (field.scalar === "quantity" ? RESOURCES : KEYS);
 
 const elementOf = (field: Field, random: Random, depth: number): unknown =>
-  field.ref === undefined ? pick(random, valuesOf(field)) : structValue(structOf(field.ref), random, depth);
+  field.ref === undefined ? pick(random, getValues(field)) : structValue(getStruct(field.ref), random, depth);
 
 /** Returns the values that are tried in a field that holds no structs. Those that are listed twice are chosen more often. */
-export function valuesOf(field: Field): readonly unknown[] {
+export function getValues(field: Field): readonly unknown[] {
   if (isSchemaUnion(field.scalar)) return SCHEMA_UNIONS[field.scalar];
   const usual = TYPICAL_VALUES.find(([name]) => name.test(field.json))?.[1];
   if (field.scalar !== "string") {

@@ -1,8 +1,8 @@
 // Chooses the requests in the lifecycle of an object: how it is created, changed by all kinds of patches and managers, read and scaled.
 import { type Random, randomInt } from "@flotilla/base";
 import type { Change, CreatedObject } from "../../../services/apiserver/src/integration/differential/cases.ts";
-import { at, damaged, fieldPaths, type Path, pick } from "./damage.ts";
-import { altered, grown, statusOf } from "./grow.ts";
+import { at, damageField, fieldPaths, type Path, pick } from "./damage.ts";
+import { alterField, generateStatus, grown } from "./grow.ts";
 
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 const patch = (kind: string, path: string, body: unknown): Change => ({ method: "PATCH", path, body, type: `application/${kind}` });
@@ -118,7 +118,7 @@ export const nextChange = (object: CreatedObject, random: Random): Change => wit
 
 function plainChange(object: CreatedObject, random: Random): Change {
   const name = object.metadata!["name"];
-  const source = withName(pick(random, [damaged, grown, altered, () => object])(object, random), name);
+  const source = withName(pick(random, [damageField, grown, alterField, () => object])(object, random), name);
   const kinds = [
     "put",
     "merge",
@@ -146,7 +146,7 @@ function plainChange(object: CreatedObject, random: Random): Change {
     case "status":
       return patch("merge-patch+json", "/status", {
         ...(randomInt(random, 5) === 0 ? { metadata: pick(random, METADATA) } : {}),
-        status: pick(random, [...STATUSES, statusOf(object, random), statusOf(object, random)]),
+        status: pick(random, [...STATUSES, generateStatus(object, random), generateStatus(object, random)]),
       });
     case "scale":
       return patch("merge-patch+json", "/scale", { spec: { replicas: pick(random, [0, 3, -1, null]) } });

@@ -10,7 +10,7 @@ import { Comparator } from "./comparator.ts";
 import { FuzzRun } from "./fuzz-run.ts";
 import { INJECTED_BUGS, withBug } from "./injected-bugs.ts";
 import { record } from "./record.ts";
-import { objectsOf, Servers } from "./servers.ts";
+import { listObjects, Servers } from "./servers.ts";
 import { transcribe } from "./transcript.ts";
 
 const USAGE = `usage: npm run compare -- api [flags] [DIR …]            compare the responses to seeded requests
@@ -65,7 +65,7 @@ export default async function fuzz(args: string[]): Promise<number> {
     console.error(values.help ? USAGE : `upstream's kube-apiserver is missing\n\n${USAGE}`);
     return values.help ? 0 : 2;
   }
-  const objects = objectsOf(values.record ? [] : positionals.length > 0 ? positionals : OWN_OBJECTS);
+  const objects = listObjects(values.record ? [] : positionals.length > 0 ? positionals : OWN_OBJECTS);
   const servers = new Servers();
   const interrupted = () => {
     servers.stop();

@@ -1,7 +1,7 @@
 // Records upstream's responses to known cases. `npm test` replays them without upstream's binary.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { type Case, caseOf, type RecordedCase } from "../../../services/apiserver/src/integration/differential/cases.ts";
+import { type Case, pickCaseFields, type RecordedCase } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import { normal } from "../../../services/apiserver/src/integration/differential/compare.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import type { Comparator } from "./comparator.ts";
@@ -10,7 +10,7 @@ import { forAll } from "./concurrent.ts";
 const FILE = fileURLToPath(new URL("../../../services/apiserver/src/integration/differential/recorded.jsonl", import.meta.url));
 /** Longer responses are omitted to keep the file small. */
 const MAX_LENGTH = 2_000;
-const keyOf = (each: Case) => JSON.stringify(caseOf(each));
+const keyOf = (each: Case) => JSON.stringify(pickCaseFields(each));
 
 /** Adds the cases in the files to the recorded ones. A case whose responses differ is omitted until that is fixed. */
 export async function record(comparator: Comparator, resources: ReadonlyMap<string, Resource>, files: readonly string[]): Promise<number> {
@@ -18,7 +18,7 @@ export async function record(comparator: Comparator, resources: ReadonlyMap<stri
   const cases = new Map<string, Case>();
   for (const line of known) if (line !== "") cases.set(keyOf(JSON.parse(line)), JSON.parse(line));
   for (const file of files) {
-    for (const each of JSON.parse(readFileSync(file, "utf8")) as Case[]) cases.set(keyOf(each), caseOf(each));
+    for (const each of JSON.parse(readFileSync(file, "utf8")) as Case[]) cases.set(keyOf(each), pickCaseFields(each));
   }
   const responses = await forAll(cases.values(), (each, index) => responseTo(comparator, resources, each, index));
   const recorded = responses.filter((each) => each !== undefined);
@@ -45,5 +45,5 @@ async function responseTo(
     return undefined;
   }
   const upstream = JSON.parse(JSON.stringify(normal(last.upstream)).replaceAll(name, "<name>")) as RecordedCase["upstream"];
-  return JSON.stringify(upstream).length <= MAX_LENGTH ? { ...caseOf(each), upstream } : undefined;
+  return JSON.stringify(upstream).length <= MAX_LENGTH ? { ...pickCaseFields(each), upstream } : undefined;
 }

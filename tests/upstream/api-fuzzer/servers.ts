@@ -9,7 +9,7 @@ import { emptyObjects } from "./grow.ts";
 import { publishedObjects } from "./objects.ts";
 
 /** Returns the objects in these files and directories, plus an empty one for each missing kind. */
-export function objectsOf(dirs: readonly string[]) {
+export function listObjects(dirs: readonly string[]) {
   const published = [...publishedObjects(dirs), ...customObjects()];
   return [...published, ...emptyObjects(published)];
 }
@@ -19,7 +19,7 @@ export class Servers {
   private reference: Reference | undefined;
 
   /** @param program the command of upstream's server */
-  async startUpstream(program: string, objects: ReturnType<typeof objectsOf>): Promise<Client> {
+  async startUpstream(program: string, objects: ReturnType<typeof listObjects>): Promise<Client> {
     this.reference = new Reference();
     await this.reference.start(program);
     const upstream = new Client(this.reference.dir, this.reference.port);
@@ -28,7 +28,7 @@ export class Servers {
     return ready(upstream, objects);
   }
 
-  async startFlotilla(objects: ReturnType<typeof objectsOf>): Promise<Client> {
+  async startFlotilla(objects: ReturnType<typeof listObjects>): Promise<Client> {
     await this.harness.start(1);
     return ready(new Client(this.harness.dir, this.harness.port(0)), objects);
   }
@@ -58,7 +58,7 @@ async function aggregateRoles(upstream: Client): Promise<void> {
   }
 }
 
-async function ready(server: Client, objects: ReturnType<typeof objectsOf>): Promise<Client> {
+async function ready(server: Client, objects: ReturnType<typeof listObjects>): Promise<Client> {
   await prepare(server);
   await define(server, objects);
   return server;

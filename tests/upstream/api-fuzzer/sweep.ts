@@ -1,9 +1,9 @@
 // Gives each field of each built-in kind each of its test values once. Random requests seldom reach a rare field
 // with the one value that matters, such as an empty protocol in a port of an EndpointSlice.
-import { type Field, type StructType, structOf } from "@flotilla/api/schema/schema.ts";
+import { type Field, getStruct, type StructType } from "@flotilla/api/schema/schema.ts";
 import type { CreatedObject } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import { at, type Path } from "./damage.ts";
-import { isChosen, isTree, keysOf, schemaOf, type Tree, valuesOf } from "./grow.ts";
+import { getKeys, getSchema, getValues, isChosen, isTree, type Tree } from "./grow.ts";
 
 /** An object, and copies of it that only differ in one field. */
 export interface Variants {
@@ -29,7 +29,7 @@ export function* everyField(objects: readonly CreatedObject[]): Generator<Varian
   // Objects with an added struct come last, so that a struct is visited in a published object, which is valid, if there is one.
   const queue = [...objects];
   for (const object of queue) {
-    const schema = schemaOf(object);
+    const schema = getSchema(object);
     if (schema === undefined) continue;
     for (const { path, type, holder } of structsIn(object, { path: [], type: schema, holder: schema.name })) {
       if (visited.has(holder)) continue;
@@ -52,7 +52,7 @@ function* structsIn(tree: Tree, place: StructLocation): Generator<StructLocation
       container === "one" ? [[[json], tree[json]]] : Object.entries(tree[json] ?? {}).map(([key, value]) => [[json, key], value]);
     for (const [path, value] of inner) {
       if (isTree(value))
-        yield* structsIn(value, { path: [...place.path, ...path], type: structOf(ref), holder: `${place.type.name}.${json}` });
+        yield* structsIn(value, { path: [...place.path, ...path], type: getStruct(ref), holder: `${place.type.name}.${json}` });
     }
   }
 }
@@ -65,9 +65,9 @@ function withField(object: CreatedObject, path: Path, { json }: Field, value: un
 
 /** Returns the values that a field gets. The first is the one that is most likely to be valid. */
 function valuesFor(field: Field): unknown[] {
-  const elements = field.ref === undefined ? [...new Set(valuesOf(field))] : [smallest(structOf(field.ref)), {}];
+  const elements = field.ref === undefined ? [...new Set(getValues(field))] : [smallest(getStruct(field.ref)), {}];
   const [first] = elements;
-  const [key, ...otherKeys] = keysOf(field) as [string, ...string[]];
+  const [key, ...otherKeys] = getKeys(field) as [string, ...string[]];
   switch (field.container) {
     case "one":
       return elements;

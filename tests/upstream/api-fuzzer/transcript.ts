@@ -1,7 +1,7 @@
 // Records upstream's responses in a file, so that ours can be compared with them without upstream's binary.
 import { createReadStream, createWriteStream } from "node:fs";
 import { createInterface } from "node:readline";
-import { type Case, stepsOf, urlsOf } from "../../../services/apiserver/src/integration/differential/cases.ts";
+import { buildSteps, type Case, getUrls } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { ApiResponse } from "../../../services/apiserver/src/integration/differential/compare.ts";
 import { CaseRunner } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
@@ -58,7 +58,7 @@ async function responsesTo(server: Server, tried: Case, resources: ReadonlyMap<s
   const resource = resources.get(`${tried.create.apiVersion}/${tried.create.kind}`)!;
   const runner = new CaseRunner(server);
   const answers: ApiResponse[][] = [];
-  for (const step of stepsOf(tried, resource, name)) {
+  for (const step of buildSteps(tried, resource, name)) {
     const first = await runner.send(step);
     const different = new Map([[JSON.stringify(first), first]]);
     const times = isRejected(first) && mayVary(first) ? MAX_ATTEMPTS : mayBeLate(step) ? MAX_WATCHES : 1;
@@ -69,7 +69,7 @@ async function responsesTo(server: Server, tried: Case, resources: ReadonlyMap<s
     answers.push([...different.values()]);
     if (step.method === "POST" && isRejected(first)) break;
   }
-  const deletions = tried.dryRun ? [] : urlsOf(tried, resource, name);
+  const deletions = tried.dryRun ? [] : getUrls(tried, resource, name);
   await Promise.all(deletions.map((url) => server.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` })));
   return answers;
 }

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { intoPage, summary } from "./report.ts";
 import { publish, ResultFile, type Results, readPublished } from "./results.ts";
 import { countSkipped, skipReason } from "./skipped.ts";
-import { outcomeOf, type Spec } from "./suite.ts";
+import { getOutcome, type Spec } from "./suite.ts";
 
 const spec = (name: string, conformance = true): Spec => ({ name, conformance, serial: false });
 const POD = spec("[sig-node] Pods run");
@@ -24,17 +24,17 @@ const report = (State: string, Message?: string) => ({
 });
 
 test("the outcome of a spec has the suite's reason as one line", () => {
-  assert.deepEqual(outcomeOf(report("passed"), ""), { state: "passed", seconds: 2 });
-  assert.deepEqual(outcomeOf(report("timedout", "too\n  late"), ""), { state: "failed", seconds: 2, reason: "too late" });
-  assert.deepEqual(outcomeOf(report("skipped", "needs GCE"), ""), { state: "skipped", seconds: 2, reason: "needs GCE" });
+  assert.deepEqual(getOutcome(report("passed"), ""), { state: "passed", seconds: 2 });
+  assert.deepEqual(getOutcome(report("timedout", "too\n  late"), ""), { state: "failed", seconds: 2, reason: "too late" });
+  assert.deepEqual(getOutcome(report("skipped", "needs GCE"), ""), { state: "skipped", seconds: 2, reason: "needs GCE" });
   const refused = 'Unexpected error: creating\n    ErrStatus: \n        code: 422\n        Message: "\\"a\\" is invalid",\n';
-  assert.equal(outcomeOf(report("failed", refused), "").reason, 'Unexpected error: creating: "a" is invalid');
+  assert.equal(getOutcome(report("failed", refused), "").reason, 'Unexpected error: creating: "a" is invalid');
 });
 
 test("specs that the suite did not run count as failed, with what stopped it", () => {
   const reason = "it did not run: no node is ready";
-  assert.deepEqual(outcomeOf(report("skipped"), "no node is ready"), { state: "failed", seconds: 2, reason });
-  assert.deepEqual(outcomeOf(undefined, "no node is ready"), { state: "failed", seconds: 0, reason });
+  assert.deepEqual(getOutcome(report("skipped"), "no node is ready"), { state: "failed", seconds: 2, reason });
+  assert.deepEqual(getOutcome(undefined, "no node is ready"), { state: "failed", seconds: 0, reason });
 });
 
 test("results are kept from run to run, but not for another version of the suite", () => {

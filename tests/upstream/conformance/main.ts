@@ -6,11 +6,11 @@ import { parseArgs } from "node:util";
 import { TestCluster } from "../../support/cluster.ts";
 import { makeImages, registryList } from "./images.ts";
 import { serveLayout } from "./layout.ts";
-import { findBinaries, imagesOf, type Programs } from "./programs.ts";
+import { findBinaries, listImages, type Programs } from "./programs.ts";
 import { intoPage, summary } from "./report.ts";
 import { publish, ResultFile, type Results, readPublished } from "./results.ts";
 import { runAll } from "./run-all.ts";
-import { countOf, countSkipped, skipReason } from "./skipped.ts";
+import { countSkipped, formatCount, skipReason } from "./skipped.ts";
 import { addSnapshots } from "./snapshots.ts";
 import { listSpecs, type Spec, type Suite } from "./suite.ts";
 
@@ -83,7 +83,7 @@ export default async function conformance(argv: string[]): Promise<number> {
   const skip = values.skip === undefined ? undefined : new RegExp(values.skip);
   const named = all.filter(({ name, conformance }) => (conformance || values.all) && focus.test(name) && !skip?.test(name));
   const chosen = named.filter((spec) => skipReason(spec) === undefined);
-  for (const [reason, count] of countSkipped(named)) console.error(`left out: ${countOf(count)}. ${reason}`);
+  for (const [reason, count] of countSkipped(named)) console.error(`left out: ${formatCount(count)}. ${reason}`);
   if (chosen.length === 0) throw new Error(`no spec matches ${focus}`);
   const name = values.kubeconfig === undefined ? runtime : "other";
   const file = resultFile(name, values.resume ? readPublished(PUBLISHED) : []);
@@ -117,7 +117,7 @@ async function onNewCluster(
   dir: string,
   run: (suite: Pick<Suite, "kubeconfig" | "environment">) => Promise<void>,
 ): Promise<void> {
-  const images = programs.hasImages ? await makeImages(dir, CACHE, await imagesOf(programs), console.error) : undefined;
+  const images = programs.hasImages ? await makeImages(dir, CACHE, await listImages(programs), console.error) : undefined;
   const registry = images === undefined ? undefined : await serveLayout(images, REGISTRY_PORT);
   const cluster = new TestCluster("conformance-run");
   let stopSnapshots = () => {};

@@ -36,6 +36,6 @@ If you have it in another directory, set --programs or CONFORMANCE_PROGRAMS.`,
 }
 
 /** Returns the images that the suite names, with registry and tag. */
-export async function imagesOf({ e2e }: Programs): Promise<string[]> {
+export async function listImages({ e2e }: Programs): Promise<string[]> {
   return [...new Set((await ok(e2e, ["-list-images"])).trim().split("\n"))].sort();
 }

@@ -1,7 +1,7 @@
 // Shows results: as text after a run, and as a table in a Markdown page.
 import { join } from "node:path";
 import type { Result, Results } from "./results.ts";
-import { countEach, countOf, countSkipped, skipReason } from "./skipped.ts";
+import { countEach, countSkipped, formatCount, skipReason } from "./skipped.ts";
 import { logName, type Spec } from "./suite.ts";
 
 /** Failures whose reason is known. The pattern is matched with the spec's name, and with the suite's message in a second line. */
@@ -69,7 +69,7 @@ export function summary(specs: readonly Spec[], { specs: results }: Results, log
     else if (result?.state === "passed" && result.attempts > 1) lines.push("", `passed at attempt ${result.attempts}: ${name}`);
   }
   const skipped = specs.flatMap(({ name }) => (results[name]?.state === "skipped" ? (results[name].reason ?? "") : []));
-  lines.push(...countEach(skipped).map(([reason, count]) => `\nskipped by the suite: ${countOf(count)}. ${reason}`));
+  lines.push(...countEach(skipped).map(([reason, count]) => `\nskipped by the suite: ${formatCount(count)}. ${reason}`));
   return lines.join("\n");
 }
 
@@ -125,7 +125,7 @@ function table(specs: readonly Spec[], results: readonly Results[]): string {
       "",
       "What the suite itself skipped:",
       "",
-      ...countEach(skipped).map(([reason, count]) => `- ${countOf(count)}: ${shorten(reason)}`),
+      ...countEach(skipped).map(([reason, count]) => `- ${formatCount(count)}: ${shorten(reason)}`),
     );
   return lines.join("\n");
 }

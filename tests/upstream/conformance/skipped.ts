@@ -49,4 +49,4 @@ export function countEach(texts: readonly string[]): [text: string, count: numbe
   return [...counts].sort(([, a], [, b]) => b - a);
 }
 
-export const countOf = (specs: number): string => `${specs} ${specs === 1 ? "spec" : "specs"}`;
+export const formatCount = (specs: number): string => `${specs} ${specs === 1 ? "spec" : "specs"}`;

@@ -94,7 +94,7 @@ export async function runSpecs(suite: Suite, names: readonly string[]): Promise<
       const report = reports.get(name);
       const log = report ? logOf(report) : result.stdout + result.stderr;
       writeFileSync(join(logs, logName(name)), log);
-      return [name, outcomeOf(report, problem)];
+      return [name, getOutcome(report, problem)];
     }),
   );
 }
@@ -106,7 +106,7 @@ const withoutMiddle = (text: string, maxLength: number, gap: string): string =>
   text.length <= maxLength ? text : text.slice(0, maxLength / 3) + gap + text.slice((-2 * maxLength) / 3);
 
 /** @param problem why the suite did not run the specs, if it ran none */
-export function outcomeOf(report: SpecReport | undefined, problem: string): Outcome {
+export function getOutcome(report: SpecReport | undefined, problem: string): Outcome {
   const seconds = Math.round((report?.RunTime ?? 0) / 1e9);
   if (report?.State === "passed") return { state: "passed", seconds };
   const message = report?.Failure?.Message;

@@ -1,6 +1,6 @@
 // Compares upstream's kube-controller-manager and kube-scheduler with ours, each on its own Flotilla API server and etcd. The same objects,
 // created in the same order, must lead to the same state and events.
-import { NO_UPSTREAM, UPSTREAM, versionOf } from "../../support/controllers.ts";
+import { NO_UPSTREAM, readVersion, UPSTREAM } from "../../support/controllers.ts";
 import { compareKubelets } from "./kubelets/main.ts";
 import { type Scenario, ScenarioContext } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios/index.ts";
@@ -93,7 +93,7 @@ async function compareControllers(words: string[]): Promise<number> {
     console.error(`no scenario has such a name; there are:\n${SCENARIOS.map(({ name }) => `  ${name}`).join("\n")}`);
     return 2;
   }
-  console.log(`upstream's controllers are of ${versionOf(UPSTREAM.manager)}, its scheduler of ${versionOf(UPSTREAM.scheduler)}`);
+  console.log(`upstream's controllers are of ${readVersion(UPSTREAM.manager)}, its scheduler of ${readVersion(UPSTREAM.scheduler)}`);
   const sides = await Promise.all([Side.start("upstream"), Side.start("ours")]);
   let different = 0;
   const run = async (scenario: Scenario) => {

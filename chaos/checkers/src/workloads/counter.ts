@@ -1,8 +1,8 @@
 import {
   type Anomaly,
-  anomalyOf,
   type CheckResult,
   type ClientOperation,
+  createAnomaly,
   type History,
   isOk,
   lastFinalReads,
@@ -10,7 +10,7 @@ import {
   partitionPoint,
   withoutReplicaReads,
 } from "./history.ts";
-import { countUnknown, lostOf } from "./wording.ts";
+import { countUnknown, formatLost } from "./wording.ts";
 
 /**
  * Checks a counter that starts at 0 and that each `increment` raises by 1, like Jepsen's `checker/counter`. A `read` must include every
@@ -31,13 +31,15 @@ export function checkCounter(history: History): CheckResult {
   const [final] = [...lastFinalReads(reads)].sort((a, b) => countOf(b) - countOf(a));
   const anomalies: Anomaly[] = [];
   if (final && tooLow.includes(final)) {
-    const count = lostOf(lowest(final) - countOf(final), lowest(final), "increment");
+    const count = formatLost(lowest(final) - countOf(final), lowest(final), "increment");
     const summary = highest(final) > lowest(final) ? `at least ${count}` : count;
     anomalies.push({ kind: "lost", summary, operations: tooLow });
   } else {
-    anomalies.push(...anomalyOf("stale", tooLow, `${tooLow.length} of ${reads.length} reads missed acknowledged increments`));
+    anomalies.push(...createAnomaly("stale", tooLow, `${tooLow.length} of ${reads.length} reads missed acknowledged increments`));
   }
-  anomalies.push(...anomalyOf("unexpected", tooHigh, `${tooHigh.length} of ${reads.length} reads counted more increments than were made`));
+  anomalies.push(
+    ...createAnomaly("unexpected", tooHigh, `${tooHigh.length} of ${reads.length} reads counted more increments than were made`),
+  );
   if (!final) return { anomalies, unproven: [NO_FINAL_READ] };
 
   const hidden = Math.min(highest(final) - countOf(final), lowest(final));

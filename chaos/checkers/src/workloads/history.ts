@@ -81,14 +81,14 @@ export const withoutReplicaReads = (history: History): History => history.filter
 export const NO_FINAL_READ = "no final read succeeded, so it is unknown whether writes were lost";
 
 /** From the first completion of these operations to the last. */
-export function periodOf(operations: History): Period {
+export function getPeriod(operations: History): Period {
   const times = operations.map(({ completedMs }) => completedMs);
   return { fromMs: times.reduce((a, b) => Math.min(a, b), Infinity), toMs: times.reduce((a, b) => Math.max(a, b), -Infinity) };
 }
 
 /** Returns an anomaly that spans these operations, or none if there are no operations. */
-export const anomalyOf = (kind: Anomaly["kind"], operations: History, summary: string): Anomaly[] =>
-  operations.length > 0 ? [{ kind, summary, operations, period: periodOf(operations) }] : [];
+export const createAnomaly = (kind: Anomaly["kind"], operations: History, summary: string): Anomaly[] =>
+  operations.length > 0 ? [{ kind, summary, operations, period: getPeriod(operations) }] : [];
 
 /** Returns the number of leading items that satisfy a predicate, which must be false for all later ones (a binary search). */
 export function partitionPoint<T>(sorted: readonly T[], isBefore: (item: T) => boolean): number {

@@ -1,6 +1,6 @@
 import { groupBy } from "@flotilla/base";
-import { type Anomaly, anomalyOf, type CheckResult, type History, isOk } from "./history.ts";
-import { countUnknown, countWas, lostOf, neverWritten } from "./wording.ts";
+import { type Anomaly, type CheckResult, createAnomaly, type History, isOk } from "./history.ts";
+import { countUnknown, countWas, formatLost, neverWritten } from "./wording.ts";
 
 /**
  * Checks that every message of a queue is delivered exactly once, in any order, like Jepsen's `checker/total-queue`. Clients `enqueue`
@@ -20,7 +20,7 @@ export function checkQueue(history: History): CheckResult {
   const missing = acknowledged.filter(({ value }) => !deliveries.has(value));
   const excused = dequeues.filter(({ type }) => type === "info").length;
   const lost = missing.length > excused ? missing : [];
-  const lostSummary = `${excused > 0 ? "at least " : ""}${lostOf(missing.length - excused, acknowledged.length, "message")}`;
+  const lostSummary = `${excused > 0 ? "at least " : ""}${formatLost(missing.length - excused, acknowledged.length, "message")}`;
 
   const repeated = [...deliveries.values()].filter(({ length }) => length > 1);
   const resurrected = enqueues.filter(({ type, value }) => type === "fail" && deliveries.has(value));
@@ -36,11 +36,11 @@ export function checkQueue(history: History): CheckResult {
 
   return {
     anomalies: [
-      ...anomalyOf("lost", lost, lostSummary),
+      ...createAnomaly("lost", lost, lostSummary),
       ...findBlindClients(dequeues, acknowledged),
-      ...anomalyOf("resurrected", resurrected, `${countWas(resurrected.length, "message")} reported as failed, but delivered`),
-      ...anomalyOf("duplicated", repeated.flat(), `${countWas(repeated.length, "message")} delivered more than once`),
-      ...anomalyOf("unexpected", unexpected, neverWritten(unexpected.map(({ value }) => value))),
+      ...createAnomaly("resurrected", resurrected, `${countWas(resurrected.length, "message")} reported as failed, but delivered`),
+      ...createAnomaly("duplicated", repeated.flat(), `${countWas(repeated.length, "message")} delivered more than once`),
+      ...createAnomaly("unexpected", unexpected, neverWritten(unexpected.map(({ value }) => value))),
     ],
     unproven,
   };

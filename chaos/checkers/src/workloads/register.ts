@@ -6,13 +6,13 @@ import {
   type Anomaly,
   type CheckResult,
   type ClientOperation,
+  getPeriod,
   type History,
   isFinalRead,
   isOk,
   isWrite,
   NO_FINAL_READ,
   partitionPoint,
-  periodOf,
   type Value,
   withoutReplicaReads,
 } from "./history.ts";
@@ -40,7 +40,7 @@ export function checkRegister(history: History, maxSteps = MAX_STEPS): CheckResu
       kind: "not-linearizable",
       summary: "the history was not linearizable",
       operations: [...result.longest.slice(-5), result.stuck].map(({ input }) => input),
-      period: periodOf([result.stuck.input]),
+      period: getPeriod([result.stuck.input]),
     };
     return { anomalies: [anomaly], unproven };
   }
@@ -72,7 +72,7 @@ export function findStaleReads(history: History): Anomaly[] {
   const age = ageMs < 1000 ? `${Math.ceil(ageMs)} ms` : `${(ageMs / 1000).toFixed(1)} s`;
   const summary = `${stale.length} of ${withoutReplicaReads(history).filter(isOkRead).length} reads returned data that was up to ${age} out of date`;
   const operations = [...new Set(stale.flatMap(({ read, missed }) => [missed, read]))];
-  return [{ kind: "stale", summary, operations, period: periodOf(stale.map(({ read }) => read)) }];
+  return [{ kind: "stale", summary, operations, period: getPeriod(stale.map(({ read }) => read)) }];
 }
 
 function staleReadsOfKey(operations: History): { read: ClientOperation; missed: ClientOperation }[] {

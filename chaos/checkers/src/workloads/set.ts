@@ -1,15 +1,15 @@
 import { groupBy } from "@flotilla/base";
 import {
   type Anomaly,
-  anomalyOf,
   type CheckResult,
+  createAnomaly,
   type History,
   isOk,
   lastFinalReads,
   NO_FINAL_READ,
   withoutReplicaReads,
 } from "./history.ts";
-import { countWas, lostOf, neverWritten } from "./wording.ts";
+import { countWas, formatLost, neverWritten } from "./wording.ts";
 
 /**
  * Checks a grow-only set, like Jepsen's `checker/set`. Clients `add` unique integers, and a final `read` returns all elements.
@@ -39,9 +39,9 @@ export function checkSet(history: History): CheckResult {
   const unexpected: Anomaly[] = unknown.length > 0 ? [{ kind: "unexpected", summary: neverWritten(unknown), operations: ofClients }] : [];
   return {
     anomalies: [
-      ...anomalyOf("lost", lost, lostOf(lost.length, acknowledged.length, "write")),
-      ...anomalyOf("resurrected", resurrected, `${countWas(resurrected.length, "write")} reported as failed, but took effect`),
-      ...anomalyOf("duplicated", duplicated, `${countWas(duplicated.length, "write")} applied more than once`),
+      ...createAnomaly("lost", lost, formatLost(lost.length, acknowledged.length, "write")),
+      ...createAnomaly("resurrected", resurrected, `${countWas(resurrected.length, "write")} reported as failed, but took effect`),
+      ...createAnomaly("duplicated", duplicated, `${countWas(duplicated.length, "write")} applied more than once`),
       ...unexpected,
     ],
     unproven: [],

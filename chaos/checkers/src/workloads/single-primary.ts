@@ -1,5 +1,5 @@
 import { groupBy } from "@flotilla/base";
-import { type CheckResult, type ClientOperation, type History, isOk, isWrite, periodOf } from "./history.ts";
+import { type CheckResult, type ClientOperation, getPeriod, type History, isOk, isWrite } from "./history.ts";
 
 /** Each term is compared with all writes. */
 const MAX_TERMS = 1000;
@@ -33,7 +33,7 @@ export function checkSinglePrimary(history: History): CheckResult {
     // Behind a Service, clients know both by the same address.
     const who = before.node === other.node ? `two servers at ${before.node}` : `${before.node} and ${other.node}`;
     const summary = `${who} both acknowledged writes as the primary`;
-    const period = periodOf([other, own.at(-1) ?? after]);
+    const period = getPeriod([other, own.at(-1) ?? after]);
     return { anomalies: [{ kind: "two-primaries", summary, operations: [before, other, after], period }], unproven };
   }
   return { anomalies: [], unproven };
@@ -42,7 +42,7 @@ export function checkSinglePrimary(history: History): CheckResult {
 /** @param own the writes of one node in one term. Like `all`, they are in the order of their invocations */
 function findOverlap(own: History, all: History): Record<"before" | "other" | "after", ClientOperation> | undefined {
   const members = new Set(own);
-  const { fromMs } = periodOf(own);
+  const { fromMs } = getPeriod(own);
   const lastInvokedMs = own.at(-1)?.invokedMs ?? fromMs;
   const other = all.find((write) => !members.has(write) && write.invokedMs > fromMs && write.completedMs < lastInvokedMs);
   if (!other) return undefined;

@@ -2,7 +2,7 @@
 export const countWas = (count: number, noun: string): string => (count === 1 ? `1 ${noun} was` : `${count} ${noun}s were`);
 
 /** "443 of 570 acknowledged writes were lost". */
-export const lostOf = (lost: number, acknowledged: number, noun: string): string =>
+export const formatLost = (lost: number, acknowledged: number, noun: string): string =>
   `${lost} of ${acknowledged} acknowledged ${noun}${acknowledged === 1 ? "" : "s"} ${lost === 1 ? "was" : "were"} lost`;
 
 /** "3 dequeues with an unknown outcome". */

@@ -1,5 +1,5 @@
 import { afterLast } from "@flotilla/base";
-import { childrenOf, commandLine, isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { commandLine, isAlive, listChildren, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { ClockTask } from "@flotilla/rpc/control/agent";
 import type { AgentDeps, RunningFault } from "../agent.ts";
 import { restoreClock, shiftClock } from "./process-clock.ts";
@@ -54,7 +54,7 @@ export async function startClockFault({ clock, random, log }: AgentDeps, { proce
 /** Returns a process and all its descendants, or nothing if it has exited or its PID was reused. */
 function processTree(id: ProcessId): ProcessId[] {
   if (!isAlive(id)) return [];
-  const children = childrenOf(id.pid).flatMap((pid) => readStat(pid) ?? []);
+  const children = listChildren(id.pid).flatMap((pid) => readStat(pid) ?? []);
   return [id, ...children.filter(({ ppid }) => ppid === id.pid).flatMap(processTree)];
 }
 

@@ -1,6 +1,16 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import { buildPatch, dataOf, isFree, PATCH_BYTES, REPLACED, readShift, SAVED_BYTES, SAVED_OFFSET, type Shift } from "./program.ts";
+import {
+  buildPatch,
+  encodeDataSection,
+  isFree,
+  PATCH_BYTES,
+  REPLACED,
+  readShift,
+  SAVED_BYTES,
+  SAVED_OFFSET,
+  type Shift,
+} from "./program.ts";
 import { whileStopped } from "./stopped.ts";
 import { readVdso } from "./vdso.ts";
 
@@ -39,7 +49,7 @@ export function shiftClock(id: ProcessId, shift: Shift, nowSeconds: number): voi
       const other = readShift(current);
       if (other.owner !== shift.owner && other.untilSeconds > nowSeconds)
         throw new Error(`another fault has changed the clock of process ${id.pid}`);
-      writeSync(memory, dataOf(shift), 0, null, patchAddress);
+      writeSync(memory, encodeDataSection(shift), 0, null, patchAddress);
       return;
     }
     if (!isFree(current)) throw new Error(NO_SPACE);

@@ -84,7 +84,7 @@ const code = Buffer.from([...LISTING.matchAll(/^ +[0-9a-f]{2} +([0-9a-f]+) /gm)]
 export const PATCH_BYTES = DATA_BYTES + code.length;
 
 /** Encodes the data section at the start of the patch. */
-export function dataOf({ untilSeconds, offsetMs, owner }: Shift): Buffer {
+export function encodeDataSection({ untilSeconds, offsetMs, owner }: Shift): Buffer {
   const seconds = Math.floor(offsetMs / 1000);
   const restMs = offsetMs - seconds * 1000;
   return Buffer.from(BigInt64Array.of(BigInt(untilSeconds), BigInt(seconds), BigInt(restMs * 1e6), BigInt(restMs * 1e3), owner).buffer);
@@ -99,4 +99,5 @@ export function readShift(patch: Buffer): Pick<Shift, "untilSeconds" | "owner"> 
 }
 
 /** @param savedBytes the first bytes of the functions, in the order of `REPLACED` */
-export const buildPatch = (shift: Shift, savedBytes: readonly Buffer[]): Buffer => Buffer.concat([dataOf(shift), ...savedBytes, code]);
+export const buildPatch = (shift: Shift, savedBytes: readonly Buffer[]): Buffer =>
+  Buffer.concat([encodeDataSection(shift), ...savedBytes, code]);

@@ -43,7 +43,7 @@ export async function readInventory(api: ApiClient, namespace: string): Promise<
 }
 
 /** The pods that are a Service's ready endpoints. They are matched by address, since Patroni's endpoints name no pod. */
-export function endpointsOf(service: Stored<Service>, { slices, pods }: Inventory): Stored<Pod>[] {
+export function findEndpoints(service: Stored<Service>, { slices, pods }: Inventory): Stored<Pod>[] {
   const addresses = slices
     .filter(({ metadata }) => metadata.labels?.[SERVICE_LABEL] === service.metadata.name)
     .flatMap(({ endpoints }) => endpoints ?? [])

@@ -3,8 +3,8 @@ import { hasLength, isNonEmpty, type NonEmpty } from "@flotilla/base";
 import type { EnvVar } from "../experiment/workload-types.ts";
 import { AnswerError } from "./answer-error.ts";
 import type { App } from "./app.ts";
-import { instanceOf, Server } from "./server.ts";
-import { type Asker, Detector, unsupported } from "./systems/detector.ts";
+import { findInstance, Server } from "./server.ts";
+import { type Asker, Detector, refuseUnsupported } from "./systems/detector.ts";
 import { etcd } from "./systems/etcd.ts";
 import { nats } from "./systems/nats.ts";
 import { postgres } from "./systems/postgres.ts";
@@ -100,10 +100,10 @@ async function chooseClue(servers: readonly Server[], app: App, asker: Asker): P
 /** A Service may select only the primary, and a chart may put the replicas into another StatefulSet. So this looks beyond the app's pods. */
 function replicasOf({ server }: Clue, app: App): NonEmpty<Server> {
   const { pod, inventory, container, imageName } = server;
-  const instance = instanceOf(pod);
+  const instance = findInstance(pod);
   const owner = pod.metadata.ownerReferences?.[0]?.uid;
   const related = inventory.pods.filter((other) => {
-    if (instance) return instanceOf(other) === instance && other.metadata.ownerReferences?.[0]?.kind !== "Job";
+    if (instance) return findInstance(other) === instance && other.metadata.ownerReferences?.[0]?.kind !== "Job";
     return matchesLabels(app.labels, other.metadata.labels) || (owner !== undefined && other.metadata.ownerReferences?.[0]?.uid === owner);
   });
   const servers = related
@@ -124,7 +124,7 @@ function commonLabels(servers: NonEmpty<Server>): Record<string, string> {
   const other = inventory.pods.find(
     (each) => matchesLabels(labels, each.metadata.labels) && !servers.some((server) => server.pod === each),
   );
-  if (other) unsupported(`the labels that its pods share also select ${other.metadata.name}`);
-  if (Object.keys(labels).length === 0) unsupported("its pods share no label");
+  if (other) refuseUnsupported(`the labels that its pods share also select ${other.metadata.name}`);
+  if (Object.keys(labels).length === 0) refuseUnsupported("its pods share no label");
   return labels;
 }

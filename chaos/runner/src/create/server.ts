@@ -1,7 +1,7 @@
 import type { Pod, Stored } from "@flotilla/api";
 import { afterLast, beforeFirst } from "@flotilla/base";
 import type { EnvVar } from "../experiment/workload-types.ts";
-import { endpointsOf, type Inventory } from "./inventory.ts";
+import { findEndpoints, type Inventory } from "./inventory.ts";
 
 type Container = NonNullable<Pod["spec"]>["containers"][number];
 export type SecretKey = NonNullable<EnvVar["valueFrom"]>["secretKeyRef"];
@@ -84,7 +84,7 @@ export class Server {
     const name = this.container.ports?.find(({ containerPort }) => containerPort === port)?.name;
     return this.inventory.services.flatMap((service) => {
       const found = service.spec?.ports?.find((each) => [port, name].includes(each.targetPort ?? each.port));
-      const endpoints = endpointsOf(service, this.inventory);
+      const endpoints = findEndpoints(service, this.inventory);
       if (!found || !endpoints.includes(this.pod)) return [];
       const isHeadless = service.spec?.clusterIP === "None";
       return { service: service.metadata.name, port: isHeadless ? port : found.port, isHeadless, endpoints };
@@ -137,7 +137,7 @@ const INSTANCE_LABELS = [
 ];
 
 /** Returns the label that names a pod's installation, as "key=value". */
-export function instanceOf({ metadata: { labels = {} } }: Pod): string | undefined {
+export function findInstance({ metadata: { labels = {} } }: Pod): string | undefined {
   const key = INSTANCE_LABELS.find((each) => each in labels);
   return key && `${key}=${labels[key]}`;
 }

@@ -1,7 +1,7 @@
 import { type FieldErrors, parseRequirements } from "@flotilla/api";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { durationToMs } from "../kinds/duration.ts";
-import { choice, described, duration, list, object, text } from "../kinds/schema.ts";
+import { choice, duration, list, object, text, withDescription } from "../kinds/schema.ts";
 
 export const EXPLORE_ACTIONS = ["pod-kill", "container-kill", "pod-pause", "partition", "delay", "power-off"] as const;
 export type ExploreAction = (typeof EXPLORE_ACTIONS)[number];
@@ -16,25 +16,25 @@ export interface ExploreSpec {
 
 const target = object(
   {
-    namespace: described("The namespace of the pods.", { ...text, default: "default" }),
-    labelSelector: described("Selects the pods, such as `app=nats`.", text),
+    namespace: withDescription("The namespace of the pods.", { ...text, default: "default" }),
+    labelSelector: withDescription("Selects the pods, such as `app=nats`.", text),
   },
   ["labelSelector"],
 );
 
 export const EXPLORE: JsonSchema = object({
-  targets: described("Groups of pods to inject faults into, in addition to the candidates of each role.", {
+  targets: withDescription("Groups of pods to inject faults into, in addition to the candidates of each role.", {
     ...list(target),
     maxItems: 20,
     default: [],
   }),
-  actions: described("The kinds of faults to draw. Defaults to all.", {
+  actions: withDescription("The kinds of faults to draw. Defaults to all.", {
     ...list(choice(...EXPLORE_ACTIONS)),
     minItems: 1,
     default: [...EXPLORE_ACTIONS],
   }),
-  maxFaults: described("The maximum number of faults in a schedule.", { type: "integer", minimum: 1, maximum: 20, default: 3 }),
-  maxDuration: described("The maximum duration of a fault. Set it to at least twice the time that a failover takes.", {
+  maxFaults: withDescription("The maximum number of faults in a schedule.", { type: "integer", minimum: 1, maximum: 20, default: 3 }),
+  maxDuration: withDescription("The maximum duration of a fault. Set it to at least twice the time that a failover takes.", {
     ...duration,
     default: "20s",
   }),

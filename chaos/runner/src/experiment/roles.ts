@@ -2,7 +2,7 @@ import { type FieldErrors, parseLabelSelector } from "@flotilla/api";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { errorMessage } from "@flotilla/base";
 import { durationToMs } from "../kinds/duration.ts";
-import { choice, described, duration, object, text, texts } from "../kinds/schema.ts";
+import { choice, duration, object, text, texts, withDescription } from "../kinds/schema.ts";
 
 /** A role such as "primary", which moves between pods. Exactly one of `command`, `lease` and `service` is set. */
 export interface Role {
@@ -26,23 +26,26 @@ const MIN_INTERVAL_MS = 50;
 
 export const ROLE: JsonSchema = object(
   {
-    name: described("A unique name, such as `primary`, by which faults refer to the role.", text),
-    namespace: described("The namespace of the candidates, the Lease and the Service.", { ...text, default: "default" }),
-    labelSelector: described("Selects the candidates, such as `app=redis`. Those that don't hold the role are the holder's peers.", text),
-    command: described("A command and its arguments, which runs in each candidate. It exits with 0 in the holder.", {
+    name: withDescription("A unique name, such as `primary`, by which faults refer to the role.", text),
+    namespace: withDescription("The namespace of the candidates, the Lease and the Service.", { ...text, default: "default" }),
+    labelSelector: withDescription(
+      "Selects the candidates, such as `app=redis`. Those that don't hold the role are the holder's peers.",
+      text,
+    ),
+    command: withDescription("A command and its arguments, which runs in each candidate. It exits with 0 in the holder.", {
       ...texts,
       minItems: 1,
     }),
-    container: described("The container in which `command` runs. Defaults to the one that `kubectl exec` uses.", text),
-    lease: described("The name of a Lease, whose holder has the role until the Lease expires.", text),
-    service: described("The name of a Service, whose ready endpoint has the role.", text),
-    holders: described("Whether exactly one pod must hold the role when a fault starts, or at least one.", {
+    container: withDescription("The container in which `command` runs. Defaults to the one that `kubectl exec` uses.", text),
+    lease: withDescription("The name of a Lease, whose holder has the role until the Lease expires.", text),
+    service: withDescription("The name of a Service, whose ready endpoint has the role.", text),
+    holders: withDescription("Whether exactly one pod must hold the role when a fault starts, or at least one.", {
       ...choice("one", "many"),
       default: "one",
     }),
-    interval: described("The time between two checks of who holds the role.", { ...duration, default: "1s" }),
-    timeout: described("The time after which `command`, or reading the Lease, fails.", { ...duration, default: "2s" }),
-    waitTimeout: described("How long a fault waits if nobody holds the role, or too many do. The experiment is then aborted.", {
+    interval: withDescription("The time between two checks of who holds the role.", { ...duration, default: "1s" }),
+    timeout: withDescription("The time after which `command`, or reading the Lease, fails.", { ...duration, default: "2s" }),
+    waitTimeout: withDescription("How long a fault waits if nobody holds the role, or too many do. The experiment is then aborted.", {
       ...duration,
       default: "30s",
     }),

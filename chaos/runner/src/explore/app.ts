@@ -14,9 +14,9 @@ import { lastView } from "../run/last-view.ts";
 import { SEEDS } from "../run/run-all.ts";
 import { UndoSnapshots } from "../run/undo-snapshots.ts";
 import { type FileOutcome, runFile } from "../run-file.ts";
-import { type CatalogFault, catalogOf } from "./catalog.ts";
+import { buildCatalog, type CatalogFault } from "./catalog.ts";
 import { readSource, type Source } from "./experiment-file.ts";
-import { counted, search } from "./search.ts";
+import { formatCount, search } from "./search.ts";
 import { findTargetGroups } from "./targets.ts";
 
 export interface ExploreConfig extends Omit<ChaosConfig, "files"> {
@@ -103,10 +103,10 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
 async function findFaults({ experiment: { spec } }: Source, { api, control, print }: Deps): Promise<CatalogFault[]> {
   const [pods, { components }] = await Promise.all([api.list(Pods), control.status()]);
   const groups = findTargetGroups(spec, pods.items, components);
-  for (const { name, size, nodes } of groups) print(`Target ${name}: ${counted(size, "pod")} on ${nodes.join(", ")}\n`);
-  const catalog = catalogOf(groups, spec.explore.actions);
+  for (const { name, size, nodes } of groups) print(`Target ${name}: ${formatCount(size, "pod")} on ${nodes.join(", ")}\n`);
+  const catalog = buildCatalog(groups, spec.explore.actions);
   if (catalog.length === 0) throw new Error("none of spec.explore.actions applies to these targets");
-  print(`Drawing from ${counted(catalog.length, "fault")}: ${[...new Set(catalog.map(({ action }) => action))].join(", ")}\n`);
+  print(`Drawing from ${formatCount(catalog.length, "fault")}: ${[...new Set(catalog.map(({ action }) => action))].join(", ")}\n`);
   return catalog;
 }
 

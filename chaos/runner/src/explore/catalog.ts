@@ -28,7 +28,7 @@ const DELAY = { latency: "300ms", jitter: "100ms" };
 export const isInstant = ({ action }: CatalogFault): boolean => action === "pod-kill" || action === "container-kill";
 
 /** Lists the faults with these actions that the groups are large enough for. */
-export function catalogOf(groups: readonly TargetGroup[], actions: readonly ExploreAction[]): CatalogFault[] {
+export function buildCatalog(groups: readonly TargetGroup[], actions: readonly ExploreAction[]): CatalogFault[] {
   const all = groups.flatMap((group) => [...podFaults(group), ...networkFaults(group), ...shapeFaults(group), ...powerFaults(group)]);
   // Groups may share their nodes.
   const distinct = new Map(all.map((fault) => [JSON.stringify(fault.template), fault]));

@@ -4,7 +4,7 @@ import type { Pod, Stored } from "@flotilla/api";
 import { Component } from "@flotilla/rpc/control";
 import { writeExperiment } from "../create/compose.ts";
 import { readExperiment } from "../experiment/read.ts";
-import { catalogOf } from "./catalog.ts";
+import { buildCatalog } from "./catalog.ts";
 import { drawSchedules } from "./draw.ts";
 import { experimentFile, readSource } from "./experiment-file.ts";
 import { type FaultSchedule, scheduleText } from "./schedule.ts";
@@ -22,7 +22,7 @@ function setUp(spec: object, size = 3, namespace = "db") {
   }));
   const components = pods.map(({ metadata }, i) => Component.create({ name: metadata.name, leader: i === 0 }));
   const groups = findTargetGroups(source.experiment.spec, pods as unknown as Stored<Pod>[], components);
-  return { source, groups, catalog: catalogOf(groups, source.experiment.spec.explore.actions) };
+  return { source, groups, catalog: buildCatalog(groups, source.experiment.spec.explore.actions) };
 }
 
 function draw(seed: number, count: number, catalog = setUp({ roles: [primary] }).catalog): FaultSchedule[] {

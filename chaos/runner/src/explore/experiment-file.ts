@@ -5,7 +5,7 @@ import { writeExperiment } from "../create/compose.ts";
 import { readExperimentWithoutFaults } from "../experiment/read.ts";
 import type { ExperimentWithoutFaults } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
-import { type FaultSchedule, lengthSeconds, scheduleText, workflowOf } from "./schedule.ts";
+import { buildWorkflow, type FaultSchedule, lengthSeconds, scheduleText } from "./schedule.ts";
 
 /** The file that a search begins with. */
 export interface Source {
@@ -34,7 +34,7 @@ export function experimentFile({ experiment, spec }: Source, schedule: FaultSche
     ...spec,
     description: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,
     explore: undefined,
-    faults: workflowOf(schedule),
+    faults: buildWorkflow(schedule),
     expect: { ...spec.expect, recovery },
     snapshot,
     seed,

@@ -35,7 +35,7 @@ export function lengthSeconds(schedule: FaultSchedule): number {
 }
 
 /** Converts a schedule to the `faults` of an experiment. */
-export function workflowOf(schedule: FaultSchedule): Workflow {
+export function buildWorkflow(schedule: FaultSchedule): Workflow {
   const templates: Template[] = [];
   const add = (template: Template): string => {
     templates.push(template);

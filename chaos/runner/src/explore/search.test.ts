@@ -6,7 +6,7 @@ import { writeExperiment } from "../create/compose.ts";
 import { readExperiment } from "../experiment/read.ts";
 import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 import type { Behavior } from "../testing/simulated-database.ts";
-import { catalogOf } from "./catalog.ts";
+import { buildCatalog } from "./catalog.ts";
 import { readSource } from "./experiment-file.ts";
 import { search } from "./search.ts";
 import { findTargetGroups } from "./targets.ts";
@@ -34,7 +34,7 @@ function withBug(behavior: Behavior = "lose"): SimulatedCluster & { runs: number
 async function explore(cluster: SimulatedCluster, onKeep = () => {}) {
   const source = readSource(writeExperiment("test", SPEC), "test.yaml", (path) => path);
   const { spec } = source.experiment;
-  const catalog = catalogOf(findTargetGroups(spec, cluster.api.all(Pods), []), spec.explore.actions);
+  const catalog = buildCatalog(findTargetGroups(spec, cluster.api.all(Pods), []), spec.explore.actions);
   const files: string[] = [];
   let output = "";
   const searching = search(

@@ -9,7 +9,7 @@ import { drawSchedules } from "./draw.ts";
 import { experimentFile, type Source } from "./experiment-file.ts";
 import { type FaultSchedule, scheduleLines } from "./schedule.ts";
 import { shrink } from "./shrink.ts";
-import { type Failure, type Trial, trialOf } from "./trial.ts";
+import { classifyTrial, type Failure, type Trial } from "./trial.ts";
 
 export interface SearchConfig {
   source: Source;
@@ -44,7 +44,7 @@ const MAX_SHRINK_RUNS = 30;
 /** If this many runs in a row end before their first fault, the next ones would too. */
 const MAX_FALSE_STARTS = 3;
 
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+export const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Runs schedules until one fails, shrinks that one, and repeats it. Prints its progress and a summary. */
 export function search(config: SearchConfig, deps: SearchDeps): Promise<Verdict> {
@@ -110,7 +110,7 @@ class Search {
     let isRetry = false;
     let next = shrinker.next();
     for (let runs = 0; !next.done; runs++) {
-      if (this.isStopped() || runs === MAX_SHRINK_RUNS) return { smallest, caveat: `shrinking stopped after ${counted(runs, "run")}` };
+      if (this.isStopped() || runs === MAX_SHRINK_RUNS) return { smallest, caveat: `shrinking stopped after ${formatCount(runs, "run")}` };
       const schedule = next.value;
       const { trial, result } = await this.run("Shrinking", schedule, first.seed);
       // An inconclusive run doesn't tell whether the schedule fails, so it gets a second one.
@@ -121,7 +121,7 @@ class Search {
       if (failure) smallest = this.keep({ schedule, seed: first.seed, failure, result });
       next = shrinker.next(failure !== undefined);
     }
-    return { smallest, ...(undecided > 0 && { caveat: `inconclusive: ${counted(undecided, "smaller schedule")}` }) };
+    return { smallest, ...(undecided > 0 && { caveat: `inconclusive: ${formatCount(undecided, "smaller schedule")}` }) };
   }
 
   /** Runs the schedule as `flotilla chaos run --runs` would. Resolves to a sentence that says how often it has failed in the same way. */
@@ -133,9 +133,9 @@ class Search {
     }
     const conclusive = trials.filter(({ verdict }) => verdict !== "inconclusive");
     const others =
-      trials.length > conclusive.length ? `, not counting ${counted(trials.length - conclusive.length, "inconclusive run")}` : "";
+      trials.length > conclusive.length ? `, not counting ${formatCount(trials.length - conclusive.length, "inconclusive run")}` : "";
     if (conclusive.length === 0) return "It is unknown how often it reproduces";
-    return `Reproduced in ${conclusive.filter((trial) => sameFailure(trial, found)).length} of ${counted(conclusive.length, "run")}${others}`;
+    return `Reproduced in ${conclusive.filter((trial) => sameFailure(trial, found)).length} of ${formatCount(conclusive.length, "run")}${others}`;
   }
 
   private reportNoFailure(): Verdict {
@@ -144,8 +144,8 @@ class Search {
     const why = this.falseStarts >= MAX_FALSE_STARTS ? `${MAX_FALSE_STARTS} runs in a row ended before their first fault; ` : "";
     this.deps.print(
       `\n${verdict.toUpperCase()}: ${why}no failure was found in ${this.elapsed()} with seed ${this.config.seed}\n` +
-        `  Passed: ${counted(passed, "schedule")} with ${counted(passedFaults, "fault")}\n` +
-        `  Inconclusive: ${counted(inconclusive, "schedule")}\n`,
+        `  Passed: ${formatCount(passed, "schedule")} with ${formatCount(passedFaults, "fault")}\n` +
+        `  Inconclusive: ${formatCount(inconclusive, "schedule")}\n`,
     );
     return verdict;
   }
@@ -160,7 +160,7 @@ class Search {
     experiment.spec.runs = 1;
     const result = await this.deps.run(experiment, text);
     this.falseStarts = result.outcome.runs.some(({ proofs }) => proofs.length > 0) ? 0 : this.falseStarts + 1;
-    const trial = trialOf(result.outcome);
+    const trial = classifyTrial(result.outcome);
     print(trialText(trial));
     return { trial, result };
   }

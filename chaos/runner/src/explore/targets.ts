@@ -4,7 +4,7 @@ import type { Component } from "@flotilla/rpc/control";
 import type { Role } from "../experiment/roles.ts";
 import type { ExperimentWithoutFaults } from "../experiment/types.ts";
 import type { PodSelector } from "../kinds/selector.ts";
-import { candidatesOf } from "../roles/holders.ts";
+import { findCandidates } from "../roles/holders.ts";
 
 /** The replicas of one system, as they are when a search begins. */
 export interface TargetGroup {
@@ -34,7 +34,7 @@ export function findTargetGroups(
     const [first] = same;
     assert(first, "a group has a member");
     const { namespace, labelSelector } = first;
-    const pods = candidatesOf(first, allPods).filter(({ spec }) => spec?.nodeName);
+    const pods = findCandidates(first, allPods).filter(({ spec }) => spec?.nodeName);
     if (pods.length === 0) throw new Error(`no scheduled pod in the namespace ${namespace} matches ${labelSelector}`);
     const components = allComponents.filter(({ name }) => namespace === "kube-system" && pods.some((pod) => pod.metadata.name === name));
     const [containers = [], ...others] = pods.map(({ spec }) => spec?.containers.map(({ name }) => name) ?? []);

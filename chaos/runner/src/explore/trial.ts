@@ -16,7 +16,7 @@ export interface Failure {
 }
 
 /** Classifies the outcome of a single run. */
-export function trialOf({ verdict, reasons, runs: [run] }: Outcome): Trial {
+export function classifyTrial({ verdict, reasons, runs: [run] }: Outcome): Trial {
   assert(run, "an outcome has a run");
   if (verdict === "passed") return { verdict: "passed" };
   const reason = reasons.join("; ");

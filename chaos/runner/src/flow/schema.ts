@@ -2,7 +2,7 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import { roleName } from "../kinds/roles.ts";
 import { forbids, requires } from "../kinds/rules.ts";
-import { builtInType, choice, described, duration, list, object, text, textMap, texts } from "../kinds/schema.ts";
+import { builtInType, choice, duration, list, object, text, textMap, texts, withDescription } from "../kinds/schema.ts";
 
 const count = (minimum: number, value: number, maximum?: number): JsonSchema => ({
   type: "integer",
@@ -13,24 +13,27 @@ const count = (minimum: number, value: number, maximum?: number): JsonSchema => 
 
 export const STATUS_CHECK: JsonSchema = object(
   {
-    mode: described(
+    mode: withDescription(
       "A `Synchronous` check completes when it reaches either threshold. A `Continuous` one runs until it fails or its time is up.",
       { ...choice("Synchronous", "Continuous"), default: "Synchronous" },
     ),
-    type: described("The type of the check.", choice("HTTP")),
-    http: described(
+    type: withDescription("The type of the check.", choice("HTTP")),
+    http: withDescription(
       "The HTTP request to send.",
       object(
         {
-          url: described("The URL to request.", text),
-          method: described("The request method.", { ...choice("GET", "POST"), default: "GET" }),
-          headers: described("The request headers, with a list of values for each name.", { type: "object", additionalProperties: texts }),
-          body: described("The request body.", { type: "string" }),
-          criteria: described(
+          url: withDescription("The URL to request.", text),
+          method: withDescription("The request method.", { ...choice("GET", "POST"), default: "GET" }),
+          headers: withDescription("The request headers, with a list of values for each name.", {
+            type: "object",
+            additionalProperties: texts,
+          }),
+          body: withDescription("The request body.", { type: "string" }),
+          criteria: withDescription(
             "What a successful response looks like.",
             object(
               {
-                statusCode: described("A status code such as `200`, or a range such as `200-299`.", {
+                statusCode: withDescription("A status code such as `200`, or a range such as `200-299`.", {
                   type: "string",
                   pattern: "^[1-5][0-9]{2}(-[1-5][0-9]{2})?$",
                 }),
@@ -42,12 +45,12 @@ export const STATUS_CHECK: JsonSchema = object(
         ["url", "criteria"],
       ),
     ),
-    duration: described("The maximum duration of the check.", duration),
-    timeoutSeconds: described("The timeout of each request.", count(1, 1)),
-    intervalSeconds: described("The time between two requests.", count(1, 10)),
-    failureThreshold: described("The number of consecutive failures after which the check fails.", count(1, 3)),
-    successThreshold: described("The number of consecutive successes after which a `Synchronous` check succeeds.", count(1, 1)),
-    recordsHistoryLimit: described("The number of results to keep in the status of a StatusCheck object.", count(1, 100, 1000)),
+    duration: withDescription("The maximum duration of the check.", duration),
+    timeoutSeconds: withDescription("The timeout of each request.", count(1, 1)),
+    intervalSeconds: withDescription("The time between two requests.", count(1, 10)),
+    failureThreshold: withDescription("The number of consecutive failures after which the check fails.", count(1, 3)),
+    successThreshold: withDescription("The number of consecutive successes after which a `Synchronous` check succeeds.", count(1, 1)),
+    recordsHistoryLimit: withDescription("The number of results to keep in the status of a StatusCheck object.", count(1, 100, 1000)),
   },
   ["type", "http"],
 );
@@ -68,18 +71,21 @@ const CRON: Rule = {
 const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): JsonSchema =>
   object(
     {
-      schedule: described("A cron expression with five fields (six with seconds), or a descriptor such as `@hourly` or `@every 5m`.", {
-        ...text,
-        maxLength: 100,
-      }),
-      type: described("The kind to start. Its spec goes into the field of that kind.", choice(...types)),
-      concurrencyPolicy: described("Whether a new run may start while the previous one is active.", {
+      schedule: withDescription(
+        "A cron expression with five fields (six with seconds), or a descriptor such as `@hourly` or `@every 5m`.",
+        {
+          ...text,
+          maxLength: 100,
+        },
+      ),
+      type: withDescription("The kind to start. Its spec goes into the field of that kind.", choice(...types)),
+      concurrencyPolicy: withDescription("Whether a new run may start while the previous one is active.", {
         ...choice("Forbid", "Allow"),
         default: "Forbid",
       }),
-      historyLimit: described("The number of finished objects to keep.", { type: "integer", minimum: 1 }),
-      startingDeadlineSeconds: described("Skips a run that would start later than this.", { type: "integer", minimum: 1 }),
-      ...faults({ duration: described("How long each fault lasts.", duration) }),
+      historyLimit: withDescription("The number of finished objects to keep.", { type: "integer", minimum: 1 }),
+      startingDeadlineSeconds: withDescription("Skips a run that would start later than this.", { type: "integer", minimum: 1 }),
+      ...faults({ duration: withDescription("How long each fault lasts.", duration) }),
       ...items,
     },
     ["schedule", "type"],
@@ -105,37 +111,39 @@ const NAME: JsonSchema = { ...text, maxLength: 57, pattern: "^[a-z0-9]([-.a-z0-9
 
 /** What a step of a workflow has, besides its name and type. */
 export const STEP_FIELDS: Record<string, JsonSchema> = {
-  children: described("For `Serial` and `Parallel`: the names of the templates to run.", {
+  children: withDescription("For `Serial` and `Parallel`: the names of the templates to run.", {
     ...list(NAME),
     minItems: 1,
     maxItems: MAX_CHILDREN,
   }),
-  task: described(
+  task: withDescription(
     "For `Task`: a pod that runs to completion. It must exit with 0, unless a conditional branch handles the failure.",
     object(
       {
-        container: described("The pod's container, as in a pod spec.", builtInType("core/v1.Container")),
-        volumes: described("The pod's volumes, as in a pod spec.", list(builtInType("core/v1.Volume"))),
-        labels: described("The pod's labels.", textMap),
+        container: withDescription("The pod's container, as in a pod spec.", builtInType("core/v1.Container")),
+        volumes: withDescription("The pod's volumes, as in a pod spec.", list(builtInType("core/v1.Volume"))),
+        labels: withDescription("The pod's labels.", textMap),
       },
       ["container"],
     ),
   ),
-  conditionalBranches: described("For `Task`: the templates to run next, depending on its result.", {
+  conditionalBranches: withDescription("For `Task`: the templates to run next, depending on its result.", {
     ...list(
       object(
         {
-          target: described("The name of the template to run.", NAME),
-          expression: described("A CEL expression over `exitCode` and `stdout`. Without it, the branch always runs.", { type: "string" }),
+          target: withDescription("The name of the template to run.", NAME),
+          expression: withDescription("A CEL expression over `exitCode` and `stdout`. Without it, the branch always runs.", {
+            type: "string",
+          }),
         },
         ["target"],
       ),
     ),
     maxItems: MAX_CHILDREN,
   }),
-  schedule: described("For `Schedule`: a fault to start repeatedly.", schedule({}, KIND_NAMES)),
-  statusCheck: described("For `StatusCheck`: an HTTP health check. If it fails, the experiment fails.", STATUS_CHECK),
-  abortWithStatusCheck: described("For `StatusCheck`: also aborts the workflow if the check fails.", { type: "boolean" }),
+  schedule: withDescription("For `Schedule`: a fault to start repeatedly.", schedule({}, KIND_NAMES)),
+  statusCheck: withDescription("For `StatusCheck`: an HTTP health check. If it fails, the experiment fails.", STATUS_CHECK),
+  abortWithStatusCheck: withDescription("For `StatusCheck`: also aborts the workflow if the check fails.", { type: "boolean" }),
   ...faults(),
 };
 
@@ -152,12 +160,12 @@ const FIELDS_OF_TYPES: readonly { field: string; types: readonly string[]; optio
 
 export const TEMPLATE: JsonSchema = object(
   {
-    name: described("A unique name, by which `entry`, `children` and `conditionalBranches` refer to the template.", NAME),
-    templateType: described(
+    name: withDescription("A unique name, by which `entry`, `children` and `conditionalBranches` refer to the template.", NAME),
+    templateType: withDescription(
       "What the step does. A fault's spec goes into the field of its kind.",
       choice(...["Serial", "Parallel", "Suspend", "Task", "StatusCheck", "Schedule", ...KIND_NAMES].sort()),
     ),
-    deadline: described(
+    deadline: withDescription(
       "How long a fault or `Suspend` lasts. For other steps, the time after which they and their children are stopped.",
       duration,
     ),
@@ -197,8 +205,8 @@ const byName = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": 
 
 export const WORKFLOW: JsonSchema = object(
   {
-    entry: described("The name of the template to run first.", NAME),
-    templates: described("The steps of the workflow.", { ...list(TEMPLATE), ...byName, minItems: 1, maxItems: MAX_TEMPLATES }),
+    entry: withDescription("The name of the template to run first.", NAME),
+    templates: withDescription("The steps of the workflow.", { ...list(TEMPLATE), ...byName, minItems: 1, maxItems: MAX_TEMPLATES }),
   },
   ["entry", "templates"],
   [

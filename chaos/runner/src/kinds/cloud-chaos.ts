@@ -1,10 +1,10 @@
 import { CloudFault_Kind, type Fault } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
-import { shortened } from "./name-list.ts";
+import { shortenList } from "./name-list.ts";
 import { powerOff } from "./physical-machine-chaos.ts";
-import { allZones, roleName, runningNodesIn, zonesOf } from "./roles.ts";
+import { allZones, getZones, roleName, runningNodesIn } from "./roles.ts";
 import { atMostOne, forbids, requires } from "./rules.ts";
-import { choice, described, object, text } from "./schema.ts";
+import { choice, object, text, withDescription } from "./schema.ts";
 
 interface CloudChaos {
   action: "zone-outage" | "throttle" | "stuck-detach";
@@ -24,18 +24,18 @@ const FIELDS = { zone: "zone-outage", zoneOf: "zone-outage", requestsPerMinute: 
 export const cloudChaos: FaultKind<CloudChaos> = {
   name: "CloudChaos",
   field: "cloudChaos",
-  schema: described(
+  schema: withDescription(
     "Injects a fault into the simulated cloud provider. This kind is specific to Flotilla.",
     object(
       {
-        action: described(
+        action: withDescription(
           "`zone-outage` powers off all nodes of a zone, `throttle` rate limits the cloud API, and `stuck-detach` keeps volumes attached.",
           choice("zone-outage", "throttle", "stuck-detach"),
         ),
-        zone: described("The zone, for `zone-outage`.", text),
+        zone: withDescription("The zone, for `zone-outage`.", text),
         zoneOf: roleName("Instead of `zone`: the zone of this role's holder."),
-        requestsPerMinute: described("The rate limit, for `throttle`.", { type: "integer", minimum: 0 }),
-        volume: described("The volume, for `stuck-detach`. Defaults to all volumes.", text),
+        requestsPerMinute: withDescription("The rate limit, for `throttle`.", { type: "integer", minimum: 0 }),
+        volume: withDescription("The volume, for `stuck-detach`. Defaults to all volumes.", text),
       },
       ["action"],
       [
@@ -62,7 +62,7 @@ export const cloudChaos: FaultKind<CloudChaos> = {
 
 /** Powers off all nodes of a zone at once. */
 function zoneOutage({ zone = "", zoneOf }: CloudChaos, context: FaultContext): Injection {
-  const zones = zoneOf ? zonesOf(zoneOf, context) : [zone];
+  const zones = zoneOf ? getZones(zoneOf, context) : [zone];
   const found = runningNodesIn(zones, context);
   if (found.length === 0) {
     const all = allZones(context);
@@ -70,6 +70,6 @@ function zoneOutage({ zone = "", zoneOf }: CloudChaos, context: FaultContext): I
     throw new NoTargetError(`no node is running in zone "${zones.join(", ")}"; ${available}`);
   }
   const injection = powerOff(found, context);
-  const nodes = shortened(found).length < found.length ? `${found.length} nodes` : injection.what;
+  const nodes = shortenList(found).length < found.length ? `${found.length} nodes` : injection.what;
   return { ...injection, what: `${nodes} in ${zones.join(", ")}` };
 }

@@ -1,9 +1,9 @@
 import type { Pod, Stored } from "@flotilla/api";
 import type { Component, PodRef } from "@flotilla/rpc/control";
 import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError, type SelectorKey } from "./fault-kind.ts";
-import { filterByRole, resolvedRole, rolesOf } from "./roles.ts";
+import { filterByRole, getRoles, resolvedRole } from "./roles.ts";
 import type { Choice, PodSelector } from "./selector.ts";
-import { choose, namespacesOf, selectPods } from "./selector.ts";
+import { choose, getNamespaces, selectPods } from "./selector.ts";
 
 /** A virtual label that selects the leader's pod for etcd, the scheduler and the controller manager. */
 export const LEADER_LABEL = "flotilla.dev/leader";
@@ -43,17 +43,17 @@ export function podTargets(
 
 /** Sorted, so that a seed chooses the same pods whatever the order of the cache. */
 function matchingPods(pods: readonly Stored<Pod>[], selector: PodSelector, context: FaultContext): Stored<Pod>[] {
-  const [role] = rolesOf(selector);
+  const [role] = getRoles(selector);
   const namespace = role === undefined ? context.namespace : resolvedRole(role, context).namespace;
   const found = filterByRole(selectPods(pods, context.nodes, selector, namespace), selector, context);
-  return found.sort((a, b) => idOf(a).localeCompare(idOf(b), "en"));
+  return found.sort((a, b) => getPodId(a).localeCompare(getPodId(b), "en"));
 }
 
 /** Users can edit the records of chosen targets, so only pods in the namespaces that the author was authorized for count. */
 function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: FaultContext, key: SelectorKey): Stored<Pod>[] {
-  const namespaces = new Set(namespacesOf(selector, namespace));
+  const namespaces = new Set(getNamespaces(selector, namespace));
   const ids = new Set(chosen.filter(({ selectorKey }) => selectorKey === key).map(({ id }) => id));
-  return pods.filter((pod) => namespaces.has(pod.metadata.namespace) && ids.has(idOf(pod)));
+  return pods.filter((pod) => namespaces.has(pod.metadata.namespace) && ids.has(getPodId(pod)));
 }
 
 /** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
@@ -76,7 +76,7 @@ export function podNetworkTargets(
   why: string,
 ): { id: string; podRef: PodRef }[] {
   return runningTargets(targets, context).map(({ pod, component }) => {
-    const id = idOf(pod);
+    const id = getPodId(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);
     if (pod.spec?.hostNetwork) throw new NoTargetError(`${id} uses the host network, which is shared with other pods`);
     return { id, podRef: locatePod(pod) };
@@ -87,7 +87,7 @@ export function podNetworkTargets(
 export function requireContainers(pod: Pod, names: readonly string[]): void {
   const containerNames = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map(({ name }) => name);
   const missing = names.find((name) => !containerNames.includes(name));
-  if (missing !== undefined) throw new NoTargetError(`${idOf(pod)} has no container "${missing}"; it has ${containerNames.join(", ")}`);
+  if (missing !== undefined) throw new NoTargetError(`${getPodId(pod)} has no container "${missing}"; it has ${containerNames.join(", ")}`);
 }
 
 const withLabel = (pod: Stored<Pod>, key: string, value: string): Stored<Pod> => ({
@@ -95,11 +95,11 @@ const withLabel = (pod: Stored<Pod>, key: string, value: string): Stored<Pod> =>
   metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, [key]: value } },
 });
 
-export const idOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
+export const getPodId = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
 
 /** How users write a component on the command line: "etcd@cp1". */
-export const targetOf = ({ component, node }: Component): string => `${component}@${node}`;
+export const formatTarget = ({ component, node }: Component): string => `${component}@${node}`;
 
 export const describe = (component: Component): string => `${component.name}${component.leader ? ", the leader" : ""}`;
 
-export const hitsOf = (component: Component): Hits => ({ ...NOTHING_HIT, leaders: component.leader ? [component.component] : [] });
+export const getHits = (component: Component): Hits => ({ ...NOTHING_HIT, leaders: component.leader ? [component.component] : [] });

@@ -1,6 +1,6 @@
 import { podNetworkTargets } from "./components.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";
-import { choice, described, list, object } from "./schema.ts";
+import { choice, list, object, withDescription } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface DnsChaos extends PodTargets {
@@ -12,14 +12,14 @@ interface DnsChaos extends PodTargets {
 export const dnsChaos: FaultKind<DnsChaos> = {
   name: "DNSChaos",
   field: "dnsChaos",
-  schema: described(
+  schema: withDescription(
     "Makes the DNS queries of pods fail or return wrong addresses. Applies to UDP queries.",
     object(
       // A pattern may have a * at its end.
       {
         ...POD_TARGETS,
-        action: described("Whether queries return an error or a random address.", choice("error", "random")),
-        patterns: described(
+        action: withDescription("Whether queries return an error or a random address.", choice("error", "random")),
+        patterns: withDescription(
           "The names to affect, each with an optional `*` at the end. Defaults to all names.",
           list({ type: "string", pattern: "^([^*]+[*]?|[*])$" }),
         ),

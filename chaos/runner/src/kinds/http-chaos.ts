@@ -5,7 +5,7 @@ import { podNetworkTargets } from "./components.ts";
 import { durationToMs } from "./duration.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";
 import { forbids } from "./rules.ts";
-import { choice, described, duration, list, object, text, textMap } from "./schema.ts";
+import { choice, duration, list, object, text, textMap, withDescription } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface HttpChaos extends PodTargets {
@@ -45,54 +45,57 @@ const inner = (change: "replace" | "patch", field: string, target: HttpChaos["ta
 export const httpChaos: FaultKind<HttpChaos> = {
   name: "HTTPChaos",
   field: "httpChaos",
-  schema: described(
+  schema: withDescription(
     "Aborts, delays or modifies the HTTP requests to a port of a pod, or its responses.",
     object(
       {
         ...POD_TARGETS,
-        target: described("Whether the fault applies to requests or to responses.", choice("Request", "Response")),
-        port: described("The pod's port.", { type: "integer", minimum: 1, maximum: 65535 }),
-        path: described("Matches only requests with this path, which may contain `*`.", text),
-        method: described("Matches only requests with this method.", text),
-        code: described("Matches only responses with this status code.", code),
-        request_headers: described("Matches only requests with these headers.", textMap),
-        response_headers: described("Matches only responses with these headers.", textMap),
-        abort: described("Aborts the connection.", { type: "boolean" }),
-        delay: described("Delays the request or response.", duration),
-        replace: described(
+        target: withDescription("Whether the fault applies to requests or to responses.", choice("Request", "Response")),
+        port: withDescription("The pod's port.", { type: "integer", minimum: 1, maximum: 65535 }),
+        path: withDescription("Matches only requests with this path, which may contain `*`.", text),
+        method: withDescription("Matches only requests with this method.", text),
+        code: withDescription("Matches only responses with this status code.", code),
+        request_headers: withDescription("Matches only requests with these headers.", textMap),
+        response_headers: withDescription("Matches only responses with these headers.", textMap),
+        abort: withDescription("Aborts the connection.", { type: "boolean" }),
+        delay: withDescription("Delays the request or response.", duration),
+        replace: withDescription(
           "Replaces parts of the request or response.",
           object({
-            path: described("The new path of a request.", text),
-            method: described("The new method of a request.", text),
-            code: described("The new status code of a response.", code),
-            body: described("The new body.", { type: "string" }),
-            queries: described("Query parameters to set in a request.", textMap),
-            headers: described("Headers to set.", textMap),
+            path: withDescription("The new path of a request.", text),
+            method: withDescription("The new method of a request.", text),
+            code: withDescription("The new status code of a response.", code),
+            body: withDescription("The new body.", { type: "string" }),
+            queries: withDescription("Query parameters to set in a request.", textMap),
+            headers: withDescription("Headers to set.", textMap),
           }),
         ),
-        patch: described(
+        patch: withDescription(
           "Adds to the request or response.",
           object({
-            body: described(
+            body: withDescription(
               "A patch for the body.",
-              object({ type: described("The format of the patch.", choice("JSON")), value: described("The patch, as JSON text.", text) }, [
-                "type",
-                "value",
-              ]),
+              object(
+                {
+                  type: withDescription("The format of the patch.", choice("JSON")),
+                  value: withDescription("The patch, as JSON text.", text),
+                },
+                ["type", "value"],
+              ),
             ),
-            queries: described("Query parameters to append to a request, as pairs of name and value.", pairs),
-            headers: described("Headers to append, as pairs of name and value.", pairs),
+            queries: withDescription("Query parameters to append to a request, as pairs of name and value.", pairs),
+            headers: withDescription("Headers to append, as pairs of name and value.", pairs),
           }),
         ),
-        tls: described(
+        tls: withDescription(
           "A certificate and key for decrypting connections. Without it, TLS traffic passes unchanged.",
           object(
             {
-              secretName: described("The name of the Secret that contains them.", text),
-              secretNamespace: described("The namespace of the Secret.", text),
-              certName: described("The Secret's key for the certificate.", text),
-              keyName: described("The Secret's key for the private key.", text),
-              caName: described("The Secret's key for the CA that verifies the pod's certificate. Defaults to the public CAs.", text),
+              secretName: withDescription("The name of the Secret that contains them.", text),
+              secretNamespace: withDescription("The namespace of the Secret.", text),
+              certName: withDescription("The Secret's key for the certificate.", text),
+              keyName: withDescription("The Secret's key for the private key.", text),
+              caName: withDescription("The Secret's key for the CA that verifies the pod's certificate. Defaults to the public CAs.", text),
             },
             ["secretName", "secretNamespace", "certName", "keyName"],
           ),

@@ -1,11 +1,11 @@
 import { posix } from "node:path";
 import { randomInt } from "@flotilla/base";
 import type { AttributeOverride, IoRule } from "@flotilla/rpc/control";
-import { idOf, type PodTarget, podTargets } from "./components.ts";
+import { getPodId, type PodTarget, podTargets } from "./components.ts";
 import { durationToMs } from "./duration.ts";
 import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT } from "./fault-kind.ts";
 import { etcdDiskFault } from "./io/etcd-disk.ts";
-import { IO_CHAOS, type IoChaos, methodsOf } from "./io/schema.ts";
+import { getMethods, IO_CHAOS, type IoChaos } from "./io/schema.ts";
 import { mountsAt, volumeFault } from "./io/volumes.ts";
 
 const isInstant = ({ action }: IoChaos): boolean => action === "corrupt" || action === "truncate";
@@ -32,21 +32,21 @@ export const ioChaos: FaultKind<IoChaos> = {
 
 function inject(spec: IoChaos, { pod, component }: PodTarget, context: FaultContext): Injection {
   if (component) return etcdDiskFault(spec, pod, component);
-  const target = { id: idOf(pod), what: `volume ${spec.volumePath} of ${idOf(pod)}`, hits: NOTHING_HIT };
+  const target = { id: getPodId(pod), what: `volume ${spec.volumePath} of ${getPodId(pod)}`, hits: NOTHING_HIT };
   if (!isInstant(spec)) return { ...target, kind: "sustained", fault: volumeFault(spec, pod, { $case: "io", value: ruleOf(spec) }) };
   const { path = "", percent, bytes = 1 } = spec;
   const damage = { path, percent, bytes, truncate: spec.action === "truncate", seed: randomInt(context.random, 2 ** 32) };
   const fault = volumeFault(spec, pod, { $case: "damage", value: damage });
   const run = async () => {
     const { message, atMs } = await context.injectOnce(fault);
-    return { message: `${idOf(pod)}: ${message}`, atMs };
+    return { message: `${getPodId(pod)}: ${message}`, atMs };
   };
   return { ...target, kind: "once", run, predicate: `had files ${damage.truncate ? "truncated" : "corrupted"}` };
 }
 
 const ruleOf = (spec: IoChaos): IoRule => ({
   path: spec.path ?? "",
-  methods: methodsOf(spec),
+  methods: getMethods(spec),
   percent: spec.percent,
   action: actionOf(spec),
 });

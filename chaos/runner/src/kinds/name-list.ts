@@ -2,9 +2,9 @@ const MAX_NAMES = 12;
 const EXAMPLES = 3;
 
 /** Shortens a list for a message: ["a", "b", "c", "997 more"]. A zone may have a thousand nodes. */
-export const shortened = (names: readonly string[]): readonly string[] =>
+export const shortenList = (names: readonly string[]): readonly string[] =>
   names.length > MAX_NAMES ? [...names.slice(0, EXAMPLES), `${names.length - EXAMPLES} more`] : names;
 
 /** "a, b, c", or "a, b, c and 997 more" */
 export const nameList = (names: readonly string[]): string =>
-  names.length > MAX_NAMES ? `${names.slice(0, EXAMPLES).join(", ")} and ${shortened(names).at(-1)}` : names.join(", ");
+  names.length > MAX_NAMES ? `${names.slice(0, EXAMPLES).join(", ")} and ${shortenList(names).at(-1)}` : names.join(", ");

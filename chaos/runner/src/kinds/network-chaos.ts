@@ -1,13 +1,13 @@
 import { zip } from "@flotilla/base";
-import { describe, hitsOf, idOf, type PodTarget, runningTargets } from "./components.ts";
+import { describe, getHits, getPodId, type PodTarget, runningTargets } from "./components.ts";
 import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
 import { type Direction, type Flows, flowsBetween, podFlows, reverse } from "./network/flows.ts";
-import { PACKET_FIELDS, PACKET_RULES, type PacketSpec, packetsOf } from "./network/packets.ts";
-import { externalPeer, type Peer, peerOf, serviceAddresses } from "./network/peers.ts";
+import { PACKET_FIELDS, PACKET_RULES, type PacketSpec, toPacketFault } from "./network/packets.ts";
+import { externalPeer, getPeer, type Peer, serviceAddresses } from "./network/peers.ts";
 import { holderFirst, inChosenOrder, partition, SHAPE_FIELDS, SHAPE_RULES, type Shape, type ShapeSpec } from "./network/shapes.ts";
 import { resolvedRole } from "./roles.ts";
 import { forbids } from "./rules.ts";
-import { choice, described, object, texts } from "./schema.ts";
+import { choice, object, texts, withDescription } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface NetworkChaos extends PodTargets, PacketSpec, ShapeSpec {
@@ -26,27 +26,30 @@ const NO_LINK = "there is no network link between the selected pods, because the
 export const networkChaos: FaultKind<NetworkChaos> = {
   name: "NetworkChaos",
   field: "networkChaos",
-  schema: described(
+  schema: withDescription(
     "Drops, delays, duplicates, corrupts or rate limits the packets of pods, including those of open connections.",
     object(
       {
         ...POD_TARGETS,
         ...PACKET_FIELDS,
         ...SHAPE_FIELDS,
-        direction: described("Whether the fault affects packets to the other end, from it, or both.", {
+        direction: withDescription("Whether the fault affects packets to the other end, from it, or both.", {
           ...choice("to", "from", "both"),
           default: "to",
         }),
-        target: described(
+        target: withDescription(
           "The pods at the other end. Without this and `externalTargets`, all traffic is affected.",
           object(POD_TARGETS, ["mode", "selector"], CHOICE_RULES),
         ),
-        externalTargets: described("IP addresses, CIDRs or hostnames at the other end. Names of Services and StatefulSet pods work too.", {
-          ...texts,
-          minItems: 1,
-        }),
-        device: described("The network interface of the selected pods.", choice(INTERFACE)),
-        targetDevice: described("The network interface of the pods in `target`.", choice(INTERFACE)),
+        externalTargets: withDescription(
+          "IP addresses, CIDRs or hostnames at the other end. Names of Services and StatefulSet pods work too.",
+          {
+            ...texts,
+            minItems: 1,
+          },
+        ),
+        device: withDescription("The network interface of the selected pods.", choice(INTERFACE)),
+        targetDevice: withDescription("The network interface of the pods in `target`.", choice(INTERFACE)),
       },
       ["action", "mode", "selector"],
       [
@@ -62,10 +65,10 @@ export const networkChaos: FaultKind<NetworkChaos> = {
   injections(spec, context) {
     if (spec.shape) return [shaped(spec.shape, spec, context)];
     const sources = runningTargets(spec, context);
-    const candidates = sources.map((source) => peerOf(source, context));
+    const candidates = sources.map((source) => getPeer(source, context));
     const others = othersOf(spec, context);
     const peers = (others ?? []).flatMap((other) => (other.kind === "outside" ? [] : [other.id]));
-    const packets = packetsOf(spec);
+    const packets = toPacketFault(spec);
     const component = candidates.find(({ kind }) => kind === "component");
     if (component && spec.externalTargets) {
       throw new NoTargetError(`${component.name}: externalTargets only work for pods with their own network namespace`);
@@ -76,7 +79,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);
       const what = `network between ${component ? describe(component) : source.name} and ${names?.join(", ") ?? "everything else"}`;
       const fault = { kind: { $case: "network" as const, value: { ...packets, flows, podFlows } } };
-      return [{ id: peerId(source), what, hits: component ? hitsOf(component) : NOTHING_HIT, peers, kind: "sustained", fault }];
+      return [{ id: peerId(source), what, hits: component ? getHits(component) : NOTHING_HIT, peers, kind: "sustained", fault }];
     });
     if (injections.length > 0) return injections;
     throw new NoTargetError(NO_LINK);
@@ -85,14 +88,14 @@ export const networkChaos: FaultKind<NetworkChaos> = {
 
 /** It is a single injection, so that all links are cut and healed together. */
 function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Injection {
-  const peers = shapeMembers(spec, context).map((target) => peerOf(target, context));
+  const peers = shapeMembers(spec, context).map((target) => getPeer(target, context));
   const { members, minority, text } = partition(shape, peers, ({ name }) => name);
   const parts = members
     .filter(({ unreachable }) => unreachable.length > 0)
     .map(({ member, unreachable }) => flowsOf(member, [member], unreachable, { ...spec, direction: "both" }, context));
   if (parts.some(({ flows, podFlows }) => flows.length + podFlows.length === 0)) throw new NoTargetError(NO_LINK);
-  const value = { ...packetsOf(spec), flows: parts.flatMap(({ flows }) => flows), podFlows: parts.flatMap(({ podFlows }) => podFlows) };
-  const leaders = minority.flatMap((peer) => (peer.kind === "component" ? hitsOf(peer.component).leaders : []));
+  const value = { ...toPacketFault(spec), flows: parts.flatMap(({ flows }) => flows), podFlows: parts.flatMap(({ podFlows }) => podFlows) };
+  const leaders = minority.flatMap((peer) => (peer.kind === "component" ? getHits(peer.component).leaders : []));
   const [id = "", ...others] = peers.map(peerId);
   const fault = { kind: { $case: "network" as const, value } };
   return { id, peers: others, what: `network ${text}`, hits: { ...NOTHING_HIT, leaders }, kind: "sustained", fault };
@@ -101,10 +104,10 @@ function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Inject
 /** The pods of a shape, in the order of their positions. */
 function shapeMembers(spec: NetworkChaos, context: FaultContext): PodTarget[] {
   const targets = runningTargets(spec, context);
-  if (context.chosen) return inChosenOrder([...targets, ...runningTargets(spec, context, ".Target")], ({ pod }) => idOf(pod), context);
+  if (context.chosen) return inChosenOrder([...targets, ...runningTargets(spec, context, ".Target")], ({ pod }) => getPodId(pod), context);
   if (!spec.around) return targets;
-  const holders = resolvedRole(spec.around, context).holders.map(idOf);
-  return holderFirst(targets, spec.around, ({ pod }) => holders.includes(idOf(pod)));
+  const holders = resolvedRole(spec.around, context).holders.map(getPodId);
+  return holderFirst(targets, spec.around, ({ pod }) => holders.includes(getPodId(pod)));
 }
 
 const peerId = (peer: Peer): string => (peer.kind === "outside" ? peer.name : peer.id);
@@ -113,7 +116,7 @@ const peerId = (peer: Peer): string => (peer.kind === "outside" ? peer.name : pe
 function othersOf({ target, externalTargets }: NetworkChaos, context: FaultContext): Peer[] | undefined {
   if (!target && !externalTargets) return undefined;
   return [
-    ...(target ? runningTargets(target, context, ".Target").map((each) => peerOf(each, context)) : []),
+    ...(target ? runningTargets(target, context, ".Target").map((each) => getPeer(each, context)) : []),
     ...(externalTargets ?? []).map((text) => externalPeer(text, context)),
   ];
 }

@@ -1,11 +1,11 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { assert } from "@flotilla/base";
 import type { Fault, Flow } from "@flotilla/rpc/control";
-import { LATENCY_RULE, PACKET_FIELDS, type PacketSpec, packetsOf, percentRule } from "./network/packets.ts";
+import { LATENCY_RULE, PACKET_FIELDS, type PacketSpec, percentRule, toPacketFault } from "./network/packets.ts";
 import { type Partition, SHAPE_FIELDS, SHAPE_RULES, type ShapeSpec } from "./network/shapes.ts";
 import { NODE_ROLE_FIELDS, type NodesByRole } from "./roles.ts";
 import { atLeastOne, atMostOne } from "./rules.ts";
-import { choice, described, object, texts } from "./schema.ts";
+import { choice, object, texts, withDescription } from "./schema.ts";
 
 /** The parameters of a node network fault. */
 interface Effect extends NodesByRole, ShapeSpec {
@@ -46,9 +46,9 @@ const withPeers = (properties: Record<string, JsonSchema>, required: string[], r
   object({ ...peerFields, ...properties }, required, [atMostOne(NODE_SELECTORS), ...rules]);
 
 const peerFields = {
-  address: described("The nodes at the other end. Defaults to all other nodes, except for a partition.", { ...texts, minItems: 1 }),
+  address: withDescription("The nodes at the other end. Defaults to all other nodes, except for a partition.", { ...texts, minItems: 1 }),
   ...NODE_ROLE_FIELDS,
-  direction: described("Whether the fault affects packets to those nodes, from them, or both.", {
+  direction: withDescription("Whether the fault affects packets to those nodes, from them, or both.", {
     ...choice("to", "from", "both"),
     default: "both",
   }),
@@ -57,7 +57,7 @@ const percentFields = { percent: packetField("loss", "loss"), correlation: packe
 const packetFields = (group: string, names: string[]) => Object.fromEntries(names.map((name) => [name, packetField(group, name)]));
 
 export const NETWORK_FIELDS: Record<string, JsonSchema> = {
-  "network-partition": described(
+  "network-partition": withDescription(
     "Drops all packets between nodes.",
     object(
       { ...peerFields, ...SHAPE_FIELDS },
@@ -65,23 +65,23 @@ export const NETWORK_FIELDS: Record<string, JsonSchema> = {
       [atLeastOne([...NODE_SELECTORS, "shape"]), atMostOne([...NODE_SELECTORS, "shape"]), ...SHAPE_RULES],
     ),
   ),
-  "network-delay": described(
+  "network-delay": withDescription(
     "Delays packets between nodes.",
     withPeers(packetFields("delay", ["latency", "jitter", "correlation"]), ["latency"], [LATENCY_RULE]),
   ),
-  "network-loss": described(
+  "network-loss": withDescription(
     "Drops a percentage of the packets between nodes.",
     withPeers(percentFields, ["percent"], [percentRule("percent")]),
   ),
-  "network-duplicate": described(
+  "network-duplicate": withDescription(
     "Duplicates a percentage of the packets between nodes.",
     withPeers(percentFields, ["percent"], [percentRule("percent")]),
   ),
-  "network-corrupt": described(
+  "network-corrupt": withDescription(
     "Corrupts a percentage of the packets between nodes.",
     withPeers(percentFields, ["percent"], [percentRule("percent")]),
   ),
-  "network-bandwidth": described(
+  "network-bandwidth": withDescription(
     "Limits the bandwidth between nodes.",
     withPeers(packetFields("bandwidth", ["rate", "limit", "buffer"]), ["rate"]),
   ),
@@ -111,7 +111,7 @@ const flow = (from: string, to: string): Flow => ({ from, to, fromPorts: [], toP
 /** Builds the network fault for all nodes of a shape. */
 export function partitionFault({ members }: Partition<string>): Fault {
   const flows = members.flatMap(({ member, unreachable }) => unreachable.map((other) => flow(member, other)));
-  return { kind: { $case: "network", value: { ...packetsOf({ action: "partition" }), flows, podFlows: [] } } };
+  return { kind: { $case: "network", value: { ...toPacketFault({ action: "partition" }), flows, podFlows: [] } } };
 }
 
 /** Builds the network fault for one node. @param chosen all nodes that get this fault */
@@ -123,5 +123,5 @@ export function networkFault(spec: NodeNetwork, action: (typeof NETWORK_ACTIONS)
   // The fault of another chosen node already matches what that node sends to this one.
   const isCovered = (other: string) => effect.direction === "both" && chosen.includes(other) && effect.address?.includes(name);
   const back = effect.direction === "to" ? [] : others.filter((other) => !isCovered(other)).map((other) => flow(other, name));
-  return { kind: { $case: "network", value: { ...packetsOf(packetSpec(action, effect)), flows: [...out, ...back], podFlows: [] } } };
+  return { kind: { $case: "network", value: { ...toPacketFault(packetSpec(action, effect)), flows: [...out, ...back], podFlows: [] } } };
 }

@@ -5,7 +5,7 @@ import { holderFirst, inChosenOrder, partition, type Shape } from "./network/sha
 import { NETWORK_ACTIONS, NETWORK_FIELDS, NODE_SELECTORS, type NodeNetwork, networkFault, partitionFault } from "./node-network.ts";
 import { NODE_ROLE_FIELDS, type NodesByRole, nodesByRole } from "./roles.ts";
 import { atLeastOne, atMostOne, forbids, requires } from "./rules.ts";
-import { choice, described, object, text, texts } from "./schema.ts";
+import { choice, object, text, texts, withDescription } from "./schema.ts";
 import { CHOICE_FIELDS, CHOICE_RULES, type Choice, choose } from "./selector.ts";
 
 const SIGKILL = 9;
@@ -30,23 +30,23 @@ const LOST = new Set<PhysicalMachineChaos["action"]>(["power-off", "pause", "net
 export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
   name: "PhysicalMachineChaos",
   field: "physicalmachineChaos",
-  schema: described(
+  schema: withDescription(
     "Injects a fault into whole nodes.",
     object(
       {
         ...CHOICE_FIELDS,
-        action: described(
+        action: withDescription(
           "`power-off` cuts the power of all targets at the same instant, `pause` freezes the node, `network-down` disconnects it, and `stale-reads` stops its API server from receiving changes from etcd. The other actions have a field of the same name.",
           choice("power-off", "pause", "process", "certificate-expired", "stale-reads", "network-down", ...NETWORK_ACTIONS),
         ),
-        address: described("The names of the nodes to target.", { ...texts, minItems: 1 }),
+        address: withDescription("The names of the nodes to target.", { ...texts, minItems: 1 }),
         ...NODE_ROLE_FIELDS,
-        process: described(
+        process: withDescription(
           "Kills or freezes a component on the node.",
           object(
             {
-              process: described("The component, such as `kubelet`.", text),
-              signal: described("9 (SIGKILL) kills it, and 19 (SIGSTOP) freezes it.", {
+              process: withDescription("The component, such as `kubelet`.", text),
+              signal: withDescription("9 (SIGKILL) kills it, and 19 (SIGSTOP) freezes it.", {
                 type: "integer",
                 enum: [SIGKILL, SIGSTOP],
                 default: SIGKILL,
@@ -55,9 +55,9 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
             ["process"],
           ),
         ),
-        "certificate-expired": described(
+        "certificate-expired": withDescription(
           "Makes a component serve an expired certificate.",
-          object({ process: described("The component whose certificate expires.", choice("kube-apiserver", "etcd")) }, ["process"]),
+          object({ process: withDescription("The component whose certificate expires.", choice("kube-apiserver", "etcd")) }, ["process"]),
         ),
         ...NETWORK_FIELDS,
       },

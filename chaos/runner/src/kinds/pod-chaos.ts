@@ -2,19 +2,19 @@ import { isMirrorPod, isNotFound, type Pod, Pods, type Stored } from "@flotilla/
 import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import {
   describe,
-  hitsOf,
-  idOf,
+  formatTarget,
+  getHits,
+  getPodId,
   isStaticPod,
   locatePod,
   type PodTarget,
   podTargets,
   requireContainers,
   runningTargets,
-  targetOf,
 } from "./components.ts";
 import { type Done, type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
 import { forbids, requires } from "./rules.ts";
-import { choice, described, object, texts } from "./schema.ts";
+import { choice, object, texts, withDescription } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface PodChaos extends PodTargets {
@@ -27,17 +27,17 @@ interface PodChaos extends PodTargets {
 export const podChaos: FaultKind<PodChaos> = {
   name: "PodChaos",
   field: "podChaos",
-  schema: described(
+  schema: withDescription(
     "Kills, stops or freezes pods or their containers.",
     object(
       {
         ...POD_TARGETS,
-        action: described(
+        action: withDescription(
           "`pod-kill` deletes the pod, `container-kill` kills containers once, `pod-failure` keeps them stopped, and `pod-pause` (specific to Flotilla) freezes them.",
           choice("pod-kill", "pod-failure", "pod-pause", "container-kill"),
         ),
-        gracePeriod: described("The grace period for `pod-kill`, in seconds.", { type: "integer", minimum: 0, default: 0 }),
-        containerNames: described(
+        gracePeriod: withDescription("The grace period for `pod-kill`, in seconds.", { type: "integer", minimum: 0, default: 0 }),
+        containerNames: withDescription(
           "The containers to target. Required for `container-kill`, and not allowed for `pod-kill`. Defaults to all containers.",
           { ...texts, minItems: 1 },
         ),
@@ -82,8 +82,8 @@ function onComponent(
   context: FaultContext,
 ): Injection {
   requireContainers(pod, containerNames);
-  const target = targetOf(component);
-  const injection = { id: idOf(pod), what: describe(component), hits: hitsOf(component) };
+  const target = formatTarget(component);
+  const injection = { id: getPodId(pod), what: describe(component), hits: getHits(component) };
   switch (action) {
     case "pod-kill":
     case "container-kill":
@@ -100,7 +100,7 @@ function onComponent(
 }
 
 function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: PodTarget, context: FaultContext): Injection {
-  const id = idOf(pod);
+  const id = getPodId(pod);
   requireContainers(pod, containerNames);
   if (isMirrorPod(pod) && !isStaticPod(pod)) throw new NoTargetError(`${id} is a static pod; these can only be targeted in kube-system`);
   const injection = { id, what: `pod ${id}`, hits: NOTHING_HIT };

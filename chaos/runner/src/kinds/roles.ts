@@ -2,13 +2,13 @@
 import type { Pod, Stored } from "@flotilla/api";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { type FaultContext, NoTargetError, type ResolvedRole } from "./fault-kind.ts";
-import { described, text } from "./schema.ts";
+import { text, withDescription } from "./schema.ts";
 
 /** Marks the fields of a schema that name a role. It is a symbol, so that it isn't part of the CRDs. */
 const NAMES_ROLE = Symbol("names a role");
 
 /** The schema of a field that names a role in `spec.roles`. */
-export const roleName = (description: string): JsonSchema => described(description, { ...text, [NAMES_ROLE]: true });
+export const roleName = (description: string): JsonSchema => withDescription(description, { ...text, [NAMES_ROLE]: true });
 export const namesRole = (schema: JsonSchema): boolean => NAMES_ROLE in schema;
 
 /** Finds the names of roles in a value that matches the schema. */
@@ -54,7 +54,7 @@ export function resolvedRole(name: string, { roles }: FaultContext): ResolvedRol
 }
 
 /** The names of the roles that a selector refers to. */
-export const rolesOf = ({ role, peersOf, nodeOf, zoneOf }: PodsByRole): string[] =>
+export const getRoles = ({ role, peersOf, nodeOf, zoneOf }: PodsByRole): string[] =>
   [role, peersOf, nodeOf, zoneOf].filter((name) => name !== undefined);
 
 const nodeNames = (pods: readonly Pod[]): string[] => [...new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))];
@@ -63,7 +63,7 @@ const zoneOfNode = (name: string, { nodes }: FaultContext): string | undefined =
   nodes.find(({ metadata }) => metadata.name === name)?.metadata.labels?.[ZONE_LABEL];
 
 /** The zones of a role's holders. @throws NoTargetError if a holder's node has none */
-export function zonesOf(role: string, context: FaultContext): string[] {
+export function getZones(role: string, context: FaultContext): string[] {
   const zones = nodeNames(resolvedRole(role, context).holders).map((node) => {
     const zone = zoneOfNode(node, context);
     if (zone === undefined) throw new NoTargetError(`the holder of the role ${role} runs on ${node}, which has no label ${ZONE_LABEL}`);
@@ -85,7 +85,7 @@ export const allZones = ({ nodes }: FaultContext): string[] =>
 /** Returns the names of the selected nodes, or undefined if no field is set. @throws NoTargetError */
 export function nodesByRole({ nodeOf, peersOf, zoneOf }: NodesByRole, context: FaultContext): string[] | undefined {
   if (nodeOf) return nodeNames(resolvedRole(nodeOf, context).holders);
-  if (zoneOf) return runningNodesIn(zonesOf(zoneOf, context), context);
+  if (zoneOf) return runningNodesIn(getZones(zoneOf, context), context);
   if (!peersOf) return undefined;
   const { holders, peers } = resolvedRole(peersOf, context);
   const others = nodeNames(peers).filter((node) => !nodeNames(holders).includes(node));
@@ -105,7 +105,7 @@ export function filterByRole(pods: readonly Stored<Pod>[], selector: PodsByRole,
     ...(role ? [among(resolvedRole(role, context).holders)] : []),
     ...(peersOf ? [among(resolvedRole(peersOf, context).peers)] : []),
     ...(nodeOf ? [on(nodeNames(resolvedRole(nodeOf, context).holders))] : []),
-    ...(zoneOf ? [on(runningNodesIn(zonesOf(zoneOf, context), context))] : []),
+    ...(zoneOf ? [on(runningNodesIn(getZones(zoneOf, context), context))] : []),
   ];
   return pods.filter((pod) => tests.every((matches) => matches(pod)));
 }

@@ -1,6 +1,6 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 
-export { builtInType, choice, described, list } from "@flotilla/api/custom/schema-parts.ts";
+export { builtInType, choice, list, withDescription } from "@flotilla/api/custom/schema-parts.ts";
 
 /** Building blocks for the schemas of all kinds. */
 export const text: JsonSchema = { type: "string", minLength: 1 };

@@ -4,7 +4,7 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { type Random, randomInt } from "@flotilla/base";
 import { POD_ROLE_FIELDS, type PodsByRole } from "./roles.ts";
 import { requires } from "./rules.ts";
-import { choice, described, list, object, text, textMap, texts } from "./schema.ts";
+import { choice, list, object, text, textMap, texts, withDescription } from "./schema.ts";
 
 /** How many of the found targets are hit. */
 export interface Choice {
@@ -31,12 +31,12 @@ export interface PodTargets extends Choice {
 }
 
 const CHOICE = {
-  mode: described(
+  mode: withDescription(
     "How many of the matching targets are chosen at random: one, all, `value` of them, `value` percent, or up to `value` percent.",
     choice("one", "all", "fixed", "fixed-percent", "random-max-percent"),
   ),
   // Ignored in the modes one and all, for which Chaos Mesh's dashboard writes an empty value.
-  value: described("The number or percentage of targets, for the modes that need one.", {
+  value: withDescription("The number or percentage of targets, for the modes that need one.", {
     type: "string",
     maxLength: 9,
     pattern: "^[0-9]*$",
@@ -74,21 +74,21 @@ const FIELDS: Record<string, (pod: Pod) => string | undefined> = {
 const MAX_EXPRESSIONS = 100;
 
 const SELECTOR = object({
-  namespaces: described("The namespaces to search. Defaults to the namespace of the role, if one is named, or of the fault.", texts),
+  namespaces: withDescription("The namespaces to search. Defaults to the namespace of the role, if one is named, or of the fault.", texts),
   ...POD_ROLE_FIELDS,
-  labelSelectors: described(
+  labelSelectors: withDescription(
     'Labels that a pod must have. `flotilla.dev/leader: "true"` selects the leader of etcd, the scheduler or the controller manager.',
     textMap,
   ),
-  annotationSelectors: described("Annotations that a pod must have.", textMap),
-  expressionSelectors: described("Label requirements, as in `matchExpressions`.", {
+  annotationSelectors: withDescription("Annotations that a pod must have.", textMap),
+  expressionSelectors: withDescription("Label requirements, as in `matchExpressions`.", {
     maxItems: MAX_EXPRESSIONS,
     ...list(
       object(
         {
-          key: described("The label's key.", text),
-          operator: described("How the label relates to `values`.", choice("In", "NotIn", "Exists", "DoesNotExist")),
-          values: described("The values for `In` and `NotIn`.", { ...texts, minItems: 1 }),
+          key: withDescription("The label's key.", text),
+          operator: withDescription("How the label relates to `values`.", choice("In", "NotIn", "Exists", "DoesNotExist")),
+          values: withDescription("The values for `In` and `NotIn`.", { ...texts, minItems: 1 }),
         },
         ["key", "operator"],
         // NotIn would find every pod without them.
@@ -96,17 +96,17 @@ const SELECTOR = object({
       ),
     ),
   }),
-  fieldSelectors: described(
+  fieldSelectors: withDescription(
     "Values that a pod's fields must have.",
-    object(Object.fromEntries(Object.keys(FIELDS).map((field) => [field, described(`The value of the pod's ${field}.`, text)]))),
+    object(Object.fromEntries(Object.keys(FIELDS).map((field) => [field, withDescription(`The value of the pod's ${field}.`, text)]))),
   ),
-  nodes: described("Selects pods on the nodes with these names.", texts),
-  nodeSelectors: described("Selects pods on the nodes with these labels, in addition to `nodes`.", textMap),
-  podPhaseSelectors: described(
+  nodes: withDescription("Selects pods on the nodes with these names.", texts),
+  nodeSelectors: withDescription("Selects pods on the nodes with these labels, in addition to `nodes`.", textMap),
+  podPhaseSelectors: withDescription(
     "The phases that a pod may be in. A leading `!` excludes a phase.",
     list(choice(...["Pending", "Running", "Succeeded", "Failed", "Unknown"].flatMap((phase) => [phase, `!${phase}`]))),
   ),
-  pods: described("Pod names by namespace. If set, all other fields except those for roles are ignored.", {
+  pods: withDescription("Pod names by namespace. If set, all other fields except those for roles are ignored.", {
     type: "object",
     additionalProperties: texts,
   }),
@@ -115,12 +115,12 @@ const SELECTOR = object({
 /** The fields `mode`, `value` and `selector` in the schema of a kind. */
 export const POD_TARGETS: Record<string, JsonSchema> = {
   ...CHOICE,
-  selector: described("Selects the pods to target. A pod must match every field that is set.", SELECTOR),
+  selector: withDescription("Selects the pods to target. A pod must match every field that is set.", SELECTOR),
 };
 export const CHOICE_FIELDS: Record<string, JsonSchema> = CHOICE;
 
 /** The namespaces that a selector searches. objects/authorization.ts checks the same ones. @param defaultNamespace used if it names none */
-export function namespacesOf({ pods = {}, namespaces = [] }: PodSelector, defaultNamespace: string): string[] {
+export function getNamespaces({ pods = {}, namespaces = [] }: PodSelector, defaultNamespace: string): string[] {
   if (Object.keys(pods).length > 0) return Object.keys(pods);
   return namespaces.length > 0 ? namespaces : [defaultNamespace];
 }
@@ -134,7 +134,7 @@ export function selectPods(
 ): Stored<Pod>[] {
   const named = new Map(Object.entries(selector.pods ?? {}));
   if (named.size > 0) return pods.filter(({ metadata }) => named.get(metadata.namespace)?.includes(metadata.name));
-  const namespaces = namespacesOf(selector, defaultNamespace);
+  const namespaces = getNamespaces(selector, defaultNamespace);
   const nodeNames = nodesOf(nodes, selector);
   return pods.filter(
     (pod) =>

@@ -21,7 +21,7 @@ export const SERVICE_LABEL = "kubernetes.io/service-name";
 /** What may follow "service.namespace" in a name that a pod looks up. */
 const CLUSTER_SUFFIX = /\.svc(\.cluster\.local\.?)?$/;
 
-export function servicesOf(services: readonly Stored<Service>[], slices: readonly EndpointSlice[]): ServiceAddresses[] {
+export function buildServices(services: readonly Stored<Service>[], slices: readonly EndpointSlice[]): ServiceAddresses[] {
   const keyOf = (namespace: string | undefined, name: string | undefined) => `${namespace}/${name}`;
   const byService = Map.groupBy(slices, ({ metadata }) => keyOf(metadata.namespace, metadata.labels?.[SERVICE_LABEL]));
   return services.map(({ metadata, spec }) => ({

@@ -1,9 +1,9 @@
 import type { Pod, Stored } from "@flotilla/api";
 import type { Component, Fault } from "@flotilla/rpc/control";
-import { describe, hitsOf, idOf, locatePod, type PodTarget, requireContainers, runningTargets, targetOf } from "./components.ts";
+import { describe, formatTarget, getHits, getPodId, locatePod, type PodTarget, requireContainers, runningTargets } from "./components.ts";
 import { durationToMs } from "./duration.ts";
 import { type FaultKind, type Injection, NOTHING_HIT } from "./fault-kind.ts";
-import { choice, described, list, object, texts } from "./schema.ts";
+import { choice, list, object, texts, withDescription } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface TimeChaos extends PodTargets {
@@ -16,17 +16,17 @@ interface TimeChaos extends PodTargets {
 export const timeChaos: FaultKind<TimeChaos> = {
   name: "TimeChaos",
   field: "timeChaos",
-  schema: described(
+  schema: withDescription(
     "Shifts the wall clock of the processes in containers.",
     object(
       {
         ...POD_TARGETS,
-        timeOffset: described("The offset, such as `10m` or `-1h30m`.", {
+        timeOffset: withDescription("The offset, such as `10m` or `-1h30m`.", {
           type: "string",
           pattern: "^-?(\\d+(\\.\\d+)?(ns|us|µs|ms|s|m|h))+$",
         }),
-        clockIds: described("The clocks to shift.", list(choice("CLOCK_REALTIME"))),
-        containerNames: described("The containers to target. Defaults to the pod's first container.", { ...texts, minItems: 1 }),
+        clockIds: withDescription("The clocks to shift.", list(choice("CLOCK_REALTIME"))),
+        containerNames: withDescription("The containers to target. Defaults to the pod's first container.", { ...texts, minItems: 1 }),
       },
       ["timeOffset", "mode", "selector"],
       [
@@ -46,9 +46,9 @@ export const timeChaos: FaultKind<TimeChaos> = {
 function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, component }: PodTarget): Injection {
   const containerNames = named ?? pod.spec.containers.slice(0, 1).map(({ name }) => name);
   requireContainers(pod, containerNames);
-  const what = `clock of ${component ? describe(component) : idOf(pod)}`;
+  const what = `clock of ${component ? describe(component) : getPodId(pod)}`;
   const fault = faultOf(pod, component, containerNames, Math.round(durationToMs(timeOffset)));
-  return { id: idOf(pod), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "sustained", fault };
+  return { id: getPodId(pod), what, hits: component ? getHits(component) : NOTHING_HIT, kind: "sustained", fault };
 }
 
 function faultOf(pod: Stored<Pod>, component: Component | undefined, containers: string[], offsetMs: number): Fault {
@@ -57,7 +57,7 @@ function faultOf(pod: Stored<Pod>, component: Component | undefined, containers:
     const faults = { disk: undefined, network: undefined, clock: { offsetMs, driftPpm: 0 } };
     return { kind: { $case: "etcd", value: { node: component.node, faults } } };
   }
-  const target = component ? targetOf(component) : "";
+  const target = component ? formatTarget(component) : "";
   const podRef = component ? undefined : locatePod(pod);
   return { kind: { $case: "clock", value: { target, pod: podRef, containers, offsetMs } } };
 }

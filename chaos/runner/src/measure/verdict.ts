@@ -154,7 +154,7 @@ export function limits(expect: Expectations): [MetricName, number][] {
 }
 
 /** The lowest value that a metric may have. */
-export const minimumOf = (expect: Expectations, name: MetricName): number => (name === "evictionRate" && expect.evictionRate?.min) || 0;
+export const getMinimum = (expect: Expectations, name: MetricName): number => (name === "evictionRate" && expect.evictionRate?.min) || 0;
 
 function exceeded({ metrics, sources, stuck, waitedMs }: RunResult, expect: Expectations): string[] {
   // Without a limit of their own, lost pods must be replaced by the end of the run.
@@ -164,7 +164,7 @@ function exceeded({ metrics, sources, stuck, waitedMs }: RunResult, expect: Expe
     if (waited > limit)
       return [`${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`];
     const value = metrics[name];
-    const minimum = minimumOf(expect, name);
+    const minimum = getMinimum(expect, name);
     if (value !== undefined && minimum > 0 && value < minimum)
       return [`${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`];
     if (value === undefined || value <= limit) return [];

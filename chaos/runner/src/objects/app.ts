@@ -10,7 +10,7 @@ import type { ApiClient } from "@flotilla/client";
 import { Manager } from "@flotilla/controller";
 import type { Component } from "@flotilla/process";
 import { FAULT_KINDS } from "../kinds/index.ts";
-import { bindingOf, POLICIES } from "./authorization.ts";
+import { buildPolicyBinding, POLICIES } from "./authorization.ts";
 import { FaultController } from "./controller.ts";
 import { DEFINITIONS } from "./definitions.ts";
 import type { ControllerDeps } from "./deps.ts";
@@ -68,7 +68,7 @@ async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): P
   for (const policy of POLICIES) {
     const name = policy.metadata.name!;
     await api.patch(ValidatingAdmissionPolicies, name, { type: "apply", body: policy }, options);
-    await api.patch(ValidatingAdmissionPolicyBindings, name, { type: "apply", body: bindingOf(name) }, options);
+    await api.patch(ValidatingAdmissionPolicyBindings, name, { type: "apply", body: buildPolicyBinding(name) }, options);
   }
   // `flotilla chaos install` treats the last CRD, WorkflowNode, as the signal that all others exist.
   for (const definition of DEFINITIONS.filter((each) => !applied.has(each))) {

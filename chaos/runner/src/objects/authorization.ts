@@ -141,7 +141,7 @@ const WORKFLOW_NODE_POLICY: ValidatingAdmissionPolicy = {
 export const POLICIES: readonly ValidatingAdmissionPolicy[] = [AUTHORIZATION_POLICY, WORKFLOW_NODE_POLICY];
 
 /** The binding that enforces the policy with this name. */
-export const bindingOf = (name: string): ValidatingAdmissionPolicyBinding => ({
+export const buildPolicyBinding = (name: string): ValidatingAdmissionPolicyBinding => ({
   apiVersion: "admissionregistration.k8s.io/v1",
   kind: "ValidatingAdmissionPolicyBinding",
   metadata: { name },

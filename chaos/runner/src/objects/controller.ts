@@ -3,12 +3,21 @@ import { FieldErrors, ignoreNotFound, isMirrorPod, Pods } from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
 import { MutationCache, Reconciler, type Result, selfKey, semanticEqual } from "@flotilla/controller";
-import { idOf } from "../kinds/components.ts";
+import { getPodId } from "../kinds/components.ts";
 import { checkSpec, type FaultKind, type Injection, NoTargetError } from "../kinds/fault-kind.ts";
 import { listedObjects, readContext } from "../run/fault-context.ts";
 import { LeasedFault } from "../run/leased-fault.ts";
 import type { ControllerDeps } from "./deps.ts";
-import { canRemoveFinalizer, type DesiredState, desiredState, FINALIZER, isPaused, newRecord, recorded, statusOf } from "./lifecycle.ts";
+import {
+  buildChaosStatus,
+  canRemoveFinalizer,
+  type DesiredState,
+  desiredState,
+  FINALIZER,
+  isPaused,
+  newRecord,
+  recordAttempt,
+} from "./lifecycle.ts";
 import { type ChaosObject, PAUSE, type TargetRecord } from "./types.ts";
 
 /** What this process has done to the targets of one object. All maps are by the id of the target. */
@@ -89,7 +98,7 @@ export class FaultController {
   }
 
   private podDeleted(pod: Pod): void {
-    const id = idOf(pod);
+    const id = getPodId(pod);
     for (const [key, { pods, deleted }] of this.injections) {
       if (!pods.has(id) || pods.get(id) !== pod.metadata.uid) continue;
       deleted.add(id);
@@ -121,7 +130,7 @@ export class FaultController {
     let before = object.status?.experiment.containerRecords;
     let written = object.status;
     const write = async (records: readonly TargetRecord[] | undefined) => {
-      const status = statusOf(desired, records, isPaused(object));
+      const status = buildChaosStatus(desired, records, isPaused(object));
       if (!semanticEqual(status, written ?? {})) await this.patch(object, { status });
       written = status;
     };
@@ -163,7 +172,7 @@ export class FaultController {
     try {
       const all = this.kind.injections(object.spec, chosen ? { ...context, chosen } : context);
       // A static pod keeps running when its mirror pod is deleted.
-      const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [idOf(pod), pod.metadata.uid]));
+      const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [getPodId(pod), pod.metadata.uid]));
       // A kill that is retried must not hit the replacement of its pod, which may have the same name.
       const isReplaced = ({ id, kind }: Injection) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
       const injections = all.filter((injection) => !isReplaced(injection) && (!chosen || chosen.some(({ id }) => id === injection.id)));
@@ -192,7 +201,7 @@ export class FaultController {
     const mirrorSources = (record: TargetRecord) => {
       if ((record.phase === "Injected") === isInjected) return record;
       const message = `${isInjected ? "hit" : "healed"} as a target of the selected pods`;
-      return recorded(record, isInjected ? "Apply" : "Recover", message, false, this.deps.clock.now());
+      return recordAttempt(record, isInjected ? "Apply" : "Recover", message, false, this.deps.clock.now());
     };
     return [...sources, ...records.filter((record) => !isSource(record)).map(mirrorSources)];
   }
@@ -211,7 +220,7 @@ export class FaultController {
     const key = selfKey(object) as string;
     const fault = activeFaults.get(id);
     const isInjected = record.phase === "Injected";
-    const applied = (message: string) => (isInjected ? record : recorded(record, "Apply", message, false, clock.now()));
+    const applied = (message: string) => (isInjected ? record : recordAttempt(record, "Apply", message, false, clock.now()));
     const isInstant = this.kind.isInstant(object.spec);
     if (desired.phase === "Stop" || (deleted.has(id) && !isInstant)) {
       try {
@@ -219,9 +228,9 @@ export class FaultController {
         const { effect } = fault ? await fault.release() : { effect: "it had already expired" };
         activeFaults.delete(id);
         const message = `${deleted.has(id) ? "the pod was deleted" : "healed"}: ${effect}`;
-        return isInjected ? recorded(record, "Recover", message, false, clock.now()) : record;
+        return isInjected ? recordAttempt(record, "Recover", message, false, clock.now()) : record;
       } catch (error) {
-        return recorded(record, "Recover", errorMessage(error), true, clock.now());
+        return recordAttempt(record, "Recover", errorMessage(error), true, clock.now());
       }
     }
     if (fault) return applied(fault.effect);
@@ -242,7 +251,7 @@ export class FaultController {
       return applied(active.tookEffect ? active.effect : injection.what);
     } catch (error) {
       // The record may still be "Injected" for a fault that ended when the previous process exited.
-      return recorded({ ...record, phase: "Not Injected" }, "Apply", errorMessage(error), true, clock.now());
+      return recordAttempt({ ...record, phase: "Not Injected" }, "Apply", errorMessage(error), true, clock.now());
     }
   }
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Stored } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
-import { canRemoveFinalizer, desiredState, newRecord, recorded, statusOf } from "./lifecycle.ts";
+import { buildChaosStatus, canRemoveFinalizer, desiredState, newRecord, recordAttempt } from "./lifecycle.ts";
 import type { ChaosObject } from "./types.ts";
 
 const CREATED_MS = Date.UTC(2026, 0, 1);
@@ -24,19 +24,19 @@ test("the annotation pauses a fault, unless it is instantaneous", () => {
 });
 
 test("the status records what was done to each target", () => {
-  const injected = recorded(newRecord("default/web"), "Apply", "paused", false, CREATED_MS);
-  const failed = recorded(newRecord("default/db"), "Apply", "no response", true, CREATED_MS);
-  const conditions = (records: Parameters<typeof statusOf>[1]) =>
-    statusOf({ phase: "Run" }, records).conditions.flatMap(({ type, status }) => (status === "True" ? [type] : []));
+  const injected = recordAttempt(newRecord("default/web"), "Apply", "paused", false, CREATED_MS);
+  const failed = recordAttempt(newRecord("default/db"), "Apply", "no response", true, CREATED_MS);
+  const conditions = (records: Parameters<typeof buildChaosStatus>[1]) =>
+    buildChaosStatus({ phase: "Run" }, records).conditions.flatMap(({ type, status }) => (status === "True" ? [type] : []));
   assert.deepEqual(conditions([injected]), ["Selected", "AllInjected"]);
   assert.deepEqual(conditions([injected, failed]), ["Selected"]);
-  assert.deepEqual(conditions([recorded(injected, "Recover", "resumed", false, CREATED_MS)]), ["Selected", "AllRecovered"]);
+  assert.deepEqual(conditions([recordAttempt(injected, "Recover", "resumed", false, CREATED_MS)]), ["Selected", "AllRecovered"]);
   assert.deepEqual(conditions(undefined), []);
-  assert.equal(recorded(injected, "Recover", "resumed", false, CREATED_MS).recoveredCount, 1);
+  assert.equal(recordAttempt(injected, "Recover", "resumed", false, CREATED_MS).recoveredCount, 1);
 });
 
 test("the finalizer is removed once the fault is healed, or when forced", () => {
-  const status = statusOf({ phase: "Stop", why: "deleted" }, [recorded(newRecord("a"), "Apply", "", false, CREATED_MS)]);
+  const status = buildChaosStatus({ phase: "Stop", why: "deleted" }, [recordAttempt(newRecord("a"), "Apply", "", false, CREATED_MS)]);
   assert.equal(canRemoveFinalizer({ ...object(), status }, false), false);
   assert.equal(
     canRemoveFinalizer({ ...object({ annotations: { "chaos-mesh.chaos-mesh.org/cleanFinalizer": "forced" } }), status }, false),

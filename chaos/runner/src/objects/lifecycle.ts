@@ -44,7 +44,7 @@ export const newRecord = (id: string, selectorKey: SelectorKey = "."): TargetRec
 });
 
 /** Adds an attempt to inject or heal a fault to the record of its target. @param message what was done, or why it failed */
-export function recorded(
+export function recordAttempt(
   record: TargetRecord,
   operation: "Apply" | "Recover",
   message: string,
@@ -63,7 +63,7 @@ export function recorded(
 }
 
 /** @param records undefined if no target was found @param paused whether the object has the annotation, even after it has expired */
-export function statusOf(
+export function buildChaosStatus(
   desired: DesiredState,
   records: readonly TargetRecord[] | undefined,
   paused = desired.phase === "Stop" && desired.why === "paused",

@@ -1,6 +1,6 @@
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
-import { compareMetric, type Result, shortcutLines, valuesOf } from "./compare.ts";
+import { compareMetric, getValues, type Result, shortcutLines } from "./compare.ts";
 import { escapeXml as e } from "./escape.ts";
 import { median } from "./figures.ts";
 import { type Milestone, milestones } from "./milestones.ts";
@@ -9,8 +9,8 @@ import { list, page } from "./page.ts";
 /** Shows two reports side by side, on the same axis. */
 export function comparePage(results: readonly [Result, Result], names: readonly [string, string]): string {
   const rows = (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
-    const a = valuesOf(results[0], name);
-    const b = valuesOf(results[1], name);
+    const a = getValues(results[0], name);
+    const b = getValues(results[1], name);
     return a.length > 0 && b.length > 0 ? [{ name, a, b, difference: compareMetric(a, b) }] : [];
   });
   const real = rows.filter(({ difference }) => difference.isReal);

@@ -20,8 +20,8 @@ const MIN_RUNS = 3;
  */
 export function compare(results: readonly [Result, Result], names: readonly [string, string]): string {
   const rows = (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
-    const a = valuesOf(results[0], name);
-    const b = valuesOf(results[1], name);
+    const a = getValues(results[0], name);
+    const b = getValues(results[1], name);
     if (a.length === 0 || b.length === 0) return [];
     return [[METRICS[name], format(name, median(a)), format(name, median(b)), compareMetric(a, b).text]];
   });
@@ -36,7 +36,7 @@ export const shortcutLines = (results: readonly Result[], names: readonly string
   );
 
 /** JSON has no Infinity, so "never" is written as null. */
-export const valuesOf = ({ runs }: Result, name: keyof Metrics): number[] =>
+export const getValues = ({ runs }: Result, name: keyof Metrics): number[] =>
   runs.flatMap(({ metrics }) => (metrics[name] === null ? Number.POSITIVE_INFINITY : (metrics[name] ?? [])));
 
 /** Describes how much slower or faster the second is, and whether the difference exceeds the noise. */

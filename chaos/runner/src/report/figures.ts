@@ -1,5 +1,5 @@
 import { METRICS, type MetricName } from "../measure/metrics.ts";
-import { format, limits, minimumOf } from "../measure/verdict.ts";
+import { format, getMinimum, limits } from "../measure/verdict.ts";
 import type { Outcome } from "../run/run-all.ts";
 
 /** A row in the table of metrics. All strings are formatted for display. */
@@ -25,7 +25,7 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
     if (values.length === 0) return [];
     const limit = set.get(name);
     const written = experiment.spec.expect[name] ?? "";
-    const minimum = minimumOf(experiment.spec.expect, name);
+    const minimum = getMinimum(experiment.spec.expect, name);
     const texts = values.map((value) => format(name, value));
     const low = format(name, Math.min(...values));
     const high = format(name, Math.max(...values));

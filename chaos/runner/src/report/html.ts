@@ -10,9 +10,9 @@ import { historySection } from "./history.ts";
 import { latencyHtml } from "./latency.ts";
 import { logsHtml } from "./logs.ts";
 import { milestones } from "./milestones.ts";
-import { outputsOf } from "./outputs.ts";
+import { listOutputs } from "./outputs.ts";
 import { list, page, seconds } from "./page.ts";
-import { type RunStory, type Story, storyOf } from "./story.ts";
+import { buildStory, type RunStory, type Story } from "./story.ts";
 import { timeline } from "./timeline.ts";
 import { anomalyHtml, workloadLine } from "./workloads.ts";
 
@@ -25,7 +25,7 @@ const MAX_FILE_LENGTH = 100_000;
 /** Renders the HTML report: the finding, one run in detail, then all runs, the conditions, and how to repeat it. */
 export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: string): string {
   const { experiment, verdict, runs } = outcome;
-  const story = storyOf(outcome);
+  const story = buildStory(outcome);
   const { run, number } = story.featured;
   const { name } = experiment.metadata;
   const ofRun = runs.length > 1 ? ` of run ${number}` : "";
@@ -34,7 +34,7 @@ export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: str
     section(`Timeline${ofRun}`, timeline(run)),
     section(
       "Output of failed checks",
-      outputsOf(runs)
+      listOutputs(runs)
         .map(({ reason, output }) => `<p>${e(reason)}</p><pre>${e(output)}</pre>`)
         .join(""),
     ),

@@ -5,7 +5,7 @@ import type { Outcome } from "../run/run-all.ts";
 import type { RunProgress } from "../run/run-once.ts";
 import { escapeXml as e } from "./escape.ts";
 import { cardsHtml, headlineHtml, reasonsHtml } from "./finding.ts";
-import { storyOf } from "./story.ts";
+import { buildStory } from "./story.ts";
 import { VIEW_STYLE } from "./style.ts";
 import { timeline } from "./timeline.ts";
 import { anomalyHtml } from "./workloads.ts";
@@ -46,7 +46,7 @@ export class LiveReport {
   }
 
   showVerdict(outcome: Outcome): void {
-    const story = storyOf(outcome);
+    const story = buildStory(outcome);
     const { run, number } = story.featured;
     const tally = story.tally && `<p class="caption">${story.tally}. This is run ${number}.</p>`;
     const finding = `<div class="${outcome.verdict}">${headlineHtml(story.headline)}${reasonsHtml(story.others)}</div>`;

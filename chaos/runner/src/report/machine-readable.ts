@@ -4,13 +4,13 @@ import type { Outcome } from "../run/run-all.ts";
 import { shortcutsText } from "./conditions.ts";
 import { escapeXml } from "./escape.ts";
 import { outputsText } from "./outputs.ts";
-import { storyOf } from "./story.ts";
+import { buildStory } from "./story.ts";
 import { anomaliesText, workloadJson } from "./workloads.ts";
 
 /** The machine-readable report. Times are in milliseconds; `null` means that something never happened. */
 export function toJson(outcome: Outcome, date: string): string {
   const { experiment, verdict, reasons, runs, failoverShortcuts } = outcome;
-  const { headline, featured } = storyOf(outcome);
+  const { headline, featured } = buildStory(outcome);
   const results = runs.map(
     ({
       seed,

@@ -3,9 +3,9 @@ import type { Outcome } from "../run/run-all.ts";
 import { conditions, replayCommand, type SourceFile } from "./conditions.ts";
 import { figures } from "./figures.ts";
 import { historyLine } from "./history.ts";
-import { outputsOf } from "./outputs.ts";
+import { listOutputs } from "./outputs.ts";
 import { seconds } from "./page.ts";
-import { runLines, storyOf } from "./story.ts";
+import { buildStory, runLines } from "./story.ts";
 import { firstAnomalies, workloadLine } from "./workloads.ts";
 
 const MAX_EVENTS = 20;
@@ -23,7 +23,7 @@ function codeBlock(text: string): string {
 /** A summary in GitHub Flavored Markdown, for a CI job's summary page or a pull request. It has no local paths. */
 export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): string {
   const { experiment, verdict, runs } = outcome;
-  const story = storyOf(outcome);
+  const story = buildStory(outcome);
   const { run, number } = story.featured;
   const columns = runs.length > 1 ? ["Median", "Worst", "Limit"] : ["Measured", "Limit"];
   const rows = figures(outcome).map(({ name, label, limit, median, values, kept }) => {
@@ -42,7 +42,7 @@ export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): stri
     rows.length > 0 ? [`| | ${columns.join(" | ")} |`, `|---|${"--:|".repeat(columns.length)}`, ...rows].join("\n") : "",
     events.length > 0 ? [`| Time | Timeline${runs.length > 1 ? ` of run ${number}` : ""} |`, "|--:|---|", ...events].join("\n") : "",
     ...firstAnomalies([run]).flatMap(({ summary, table }) => [`${escaped(summary)}:`, codeBlock(table)]),
-    ...outputsOf(runs).flatMap(({ reason, output }) => [`${escaped(reason)}:`, codeBlock(output)]),
+    ...listOutputs(runs).flatMap(({ reason, output }) => [`${escaped(reason)}:`, codeBlock(output)]),
     bullets(conditions(outcome, story).map(([label, text]) => `${label}: ${text}`)),
     "To reproduce it:",
     codeBlock(replayCommand(outcome, story, files)),

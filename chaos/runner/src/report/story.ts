@@ -4,7 +4,7 @@ import { countedSamples, describeRequests, isFailure } from "../measure/samples.
 import { correctnessFailures, type Evaluation, evaluateRun, format, INTERRUPTED, type WorkloadResult } from "../measure/verdict.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { Run } from "../run/run-once.ts";
-import { clausesOf } from "../workloads/circumstances.ts";
+import { formatClauses } from "../workloads/circumstances.ts";
 
 export interface RunStory extends Evaluation {
   run: Run;
@@ -28,7 +28,7 @@ export interface Story {
 const RECOVERY_METRICS = ["election", "firstWrite", "firstGoodRequest", "rescheduling", "recovery"] as const;
 const TALLIES = { passed: "passed", failed: "failed", inconclusive: "had no verdict", aborted: "aborted" };
 
-export function storyOf({ experiment, verdict, runs }: Outcome): Story {
+export function buildStory({ experiment, verdict, runs }: Outcome): Story {
   const stories = runs.map((run, i): RunStory => {
     const evaluation = evaluateRun(run, experiment.spec.expect);
     return { run, number: i + 1, ...evaluation, headline: headlineOf(evaluation, [run]) };
@@ -51,7 +51,7 @@ function headlineOf({ verdict, reasons: [first = ""] }: Evaluation, runs: readon
 function whatHeld(runs: readonly Run[]): string {
   // The targets may differ from run to run.
   const faults = (conjunction?: string) => {
-    const [text = "", ...others] = new Set(runs.map((run) => clausesOf(run.faults, conjunction)));
+    const [text = "", ...others] = new Set(runs.map((run) => formatClauses(run.faults, conjunction)));
     return others.length > 0 ? ` in ${runs.length} runs` : text;
   };
   const workloads = runs.flatMap((run) => run.workloads);

@@ -6,13 +6,13 @@ import { historyLine } from "./history.ts";
 import { latencyText } from "./latency.ts";
 import { outputsText } from "./outputs.ts";
 import { roleLines } from "./roles.ts";
-import { runLines, storyOf } from "./story.ts";
+import { buildStory, runLines } from "./story.ts";
 import { anomaliesText, workloadLine } from "./workloads.ts";
 
 /** The end of what `flotilla chaos run` prints: the verdict, why, and the metrics. */
 export function summary(outcome: Outcome): string {
   const { verdict, runs } = outcome;
-  const story = storyOf(outcome);
+  const story = buildStory(outcome);
   const rows = figures(outcome).map(({ label, limit, median, runs, kept }) => {
     return [label, limit || "-", median, `${runs.join(", ")}${kept ? "" : "  <- over the limit"}`];
   });

@@ -9,7 +9,7 @@ import { type FaultPeriod, faultText, SIMULTANEOUS_MS } from "../workloads/circu
 import { escapeXml as e } from "./escape.ts";
 import { seconds } from "./page.ts";
 import { AXIS_CHARACTERS, type Lane, labeledBar, laneHtml, latencyBars, strip, TimeAxis, type Tone } from "./shapes.ts";
-import { culpritsOf } from "./workloads.ts";
+import { findCulprits } from "./workloads.ts";
 
 /** A long wait for the steady state is cut off, but this much of the time before the first fault is always shown. */
 const BASELINE_MS = 4000;
@@ -204,7 +204,7 @@ function clientLanes(axis: TimeAxis, { samples }: Series, workload: WorkloadProg
 /** A lane for each outcome. With several servers, what they acknowledged has a lane for each, which is how a split brain shows. */
 function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress): Lane[] {
   const culprits = new Map(
-    anomalies.flatMap((anomaly) => culpritsOf(anomaly).map((each) => [each, ANOMALY_LABELS[anomaly.kind]] as const)),
+    anomalies.flatMap((anomaly) => findCulprits(anomaly).map((each) => [each, ANOMALY_LABELS[anomaly.kind]] as const)),
   );
   const operations = history.filter((operation) => !operation.final || culprits.has(operation));
   // A compare-and-swap that has found another value got a valid response.

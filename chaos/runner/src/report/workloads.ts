@@ -38,7 +38,7 @@ function operationText({ f, value, type, final }: ClientOperation): string {
 }
 
 /** The operations that went wrong. An anomaly's other operations are what they contradict. */
-export function culpritsOf({ kind, operations }: Anomaly): History {
+export function findCulprits({ kind, operations }: Anomaly): History {
   if (kind === "stale") return operations.filter(({ f }) => f === "read");
   if (kind === "not-linearizable") return operations.slice(-1);
   return kind === "two-primaries" ? [] : operations;
@@ -47,7 +47,7 @@ export function culpritsOf({ kind, operations }: Anomaly): History {
 /** A header and at most `maxRows` operations, the first and the last ones. Columns that tell them no further apart are left out. */
 function rowsOf(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit?: boolean }[] {
   const { operations, kind } = anomaly;
-  const culprits = new Set(culpritsOf(anomaly));
+  const culprits = new Set(findCulprits(anomaly));
   const hasKeys = operations.some(({ key }) => key !== operations[0]?.key);
   const hasServers = operations.some(({ node }) => node);
   const columns = (cells: string[]) => cells.filter((_, i) => (i !== 3 || hasKeys) && (i !== 6 || hasServers));

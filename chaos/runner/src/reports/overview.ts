@@ -1,7 +1,7 @@
 import { table } from "@flotilla/base";
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
-import { type Result, valuesOf } from "../report/compare.ts";
+import { getValues, type Result } from "../report/compare.ts";
 import { median } from "../report/figures.ts";
 
 /** A saved report: its JSON content and the path of its HTML file. */
@@ -12,7 +12,7 @@ export interface SavedReport extends Result {
 }
 
 /** The machine-readable summary of a report. */
-export const summaryOf = ({ experiment, date, verdict, runs, page }: SavedReport): object => {
+export const summarizeReport = ({ experiment, date, verdict, runs, page }: SavedReport): object => {
   return { experiment, date, verdict, runs: runs.length, page };
 };
 
@@ -24,10 +24,10 @@ export function listReports(reports: readonly SavedReport[]): string {
 
 /** Shows the medians of one experiment over time, to reveal regressions. */
 export function trend(reports: readonly SavedReport[]): string {
-  const metrics = (Object.keys(METRICS) as MetricName[]).filter((name) => reports.some((report) => valuesOf(report, name).length > 0));
+  const metrics = (Object.keys(METRICS) as MetricName[]).filter((name) => reports.some((report) => getValues(report, name).length > 0));
   const rows = inOrder(reports).map((report) => {
     const medians = metrics.map((name) => {
-      const values = valuesOf(report, name);
+      const values = getValues(report, name);
       return values.length > 0 ? format(name, median(values)) : "-";
     });
     return [report.date, report.verdict, String(report.runs.length), ...medians];

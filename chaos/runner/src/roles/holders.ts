@@ -39,7 +39,7 @@ const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 const MAX_FAILURES = 5;
 
 /** The pods that may hold a role, sorted by name. */
-export function candidatesOf(
+export function findCandidates(
   { namespace, labelSelector }: Pick<Role, "namespace" | "labelSelector">,
   pods: readonly Stored<Pod>[],
 ): Stored<Pod>[] {
@@ -54,7 +54,7 @@ export function candidatesOf(
 const hasTerminated = (phase: string | undefined): boolean => phase === "Succeeded" || phase === "Failed";
 
 export async function observe(role: Role, deps: HolderDeps): Promise<Observation> {
-  const candidates = candidatesOf(role, deps.pods());
+  const candidates = findCandidates(role, deps.pods());
   if (candidates.length === 0) return { candidates, holders: [], why: `no pod in ${role.namespace} matches ${role.labelSelector}` };
   if (role.command) return { candidates, ...(await byCommand(role, role.command, candidates, deps)) };
   if (role.lease) return { candidates, ...(await byLease(role, role.lease, candidates, deps)) };

@@ -2,7 +2,7 @@ import { type EndpointSlice, EndpointSlices, type Node, Nodes, type Pod, Pods, t
 import type { Clock, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { FaultContext } from "../kinds/fault-kind.ts";
-import { servicesOf } from "../kinds/services.ts";
+import { buildServices } from "../kinds/services.ts";
 import type { ClusterView } from "../watch/cluster-view.ts";
 import type { Control } from "./control.ts";
 
@@ -47,7 +47,7 @@ export async function readContext(
     api,
     pods,
     nodes,
-    services: servicesOf(services, slices),
+    services: buildServices(services, slices),
     nodeStatuses,
     components,
     kill: control.kill,

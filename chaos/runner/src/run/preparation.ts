@@ -3,11 +3,11 @@ import { isPodReady, type Pod, type Stored } from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
 import type { Fault } from "@flotilla/rpc/control";
 import type { Experiment } from "../experiment/types.ts";
-import { idOf, isStaticPod } from "../kinds/components.ts";
+import { getPodId, isStaticPod } from "../kinds/components.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
-import { rolesOf } from "../kinds/roles.ts";
+import { getRoles } from "../kinds/roles.ts";
 import { type PodSelector, type PodTargets, selectPods } from "../kinds/selector.ts";
-import { candidatesOf } from "../roles/holders.ts";
+import { findCandidates } from "../roles/holders.ts";
 import type { ClusterView } from "../watch/cluster-view.ts";
 import type { Control } from "./control.ts";
 import { type Objects, watchedObjects } from "./fault-context.ts";
@@ -28,8 +28,8 @@ export function planPreparations({ spec }: Experiment, objects: Pick<Objects, "p
   const candidates = (selector: PodSelector) => {
     const named = (name: string | undefined) => spec.roles.find((role) => role.name === name);
     const role = named(selector.role ?? selector.peersOf);
-    const pods = role ? candidatesOf(role, objects.pods) : objects.pods;
-    return selectPods(pods, objects.nodes, selector, named(rolesOf(selector)[0])?.namespace ?? "default").filter(isPreparable);
+    const pods = role ? findCandidates(role, objects.pods) : objects.pods;
+    return selectPods(pods, objects.nodes, selector, named(getRoles(selector)[0])?.namespace ?? "default").filter(isPreparable);
   };
   const all = spec.faults.templates.flatMap((template) =>
     FAULT_KINDS.flatMap((kind) => {
@@ -69,10 +69,11 @@ export async function preparePods(
     const preparation = await LeasedFault.begin(control, clock, fault, owner);
     held.push(preparation);
     if (!preparation.tookEffect) continue;
-    progress(`${idOf(pod)}: ${preparation.effect}`);
+    progress(`${getPodId(pod)}: ${preparation.effect}`);
     const deadlineMs = clock.monotonic() + READY_TIMEOUT_MS;
     while (isReady(before) && !(isReady(current()) && containerIds(current()) !== containerIds(before))) {
-      if (clock.monotonic() > deadlineMs) throw new Error(`${idOf(pod)} did not become ready again after it was prepared for the faults`);
+      if (clock.monotonic() > deadlineMs)
+        throw new Error(`${getPodId(pod)} did not become ready again after it was prepared for the faults`);
       await sleep(clock, POLL_INTERVAL_MS, signal);
       signal.throwIfAborted();
     }

@@ -22,7 +22,7 @@ export interface LeaderDeps {
 }
 
 /** Returns the identity of a component's leader, or "" if there is none. */
-export async function leaderOf(component: string, { view, etcdLeader }: LeaderDeps): Promise<string> {
+export async function findLeader(component: string, { view, etcdLeader }: LeaderDeps): Promise<string> {
   return component === "etcd" ? etcdLeader() : holderOf(component, view);
 }
 

@@ -2,10 +2,10 @@ import { isConditionTrue } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
 import type { Expectations } from "../experiment/types.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
-import { nameList, shortened } from "../kinds/name-list.ts";
+import { nameList, shortenList } from "../kinds/name-list.ts";
 import type { Metrics, Observations } from "../measure/metrics.ts";
 import type { ClusterView } from "./cluster-view.ts";
-import { leaderOf, nextLeader } from "./leaders.ts";
+import { findLeader, nextLeader } from "./leaders.ts";
 import { NodeLosses } from "./node-losses.ts";
 import { Replacements } from "./replacements.ts";
 
@@ -52,7 +52,7 @@ export class RecoveryObserver {
   /** Starts observing the recovery from an injection. Call just before injecting. */
   async expect({ hits }: Injection): Promise<InjectionCallbacks> {
     const { clock, view, over } = this.deps;
-    const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.deps) })));
+    const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await findLeader(component, this.deps) })));
     this.losses ??= new NodeLosses(clock, view.nodes, over);
     this.losses.expect(hits.nodes);
     const healed = new AbortController();
@@ -118,7 +118,7 @@ export class RecoveryObserver {
 
   /** Names the pods that should replace lost ones and aren't ready. */
   stuck(): string[] {
-    return [...shortened(this.replacements.missing(this.deps.view.pods.lister.list()))];
+    return [...shortenList(this.replacements.missing(this.deps.view.pods.lister.list()))];
   }
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */

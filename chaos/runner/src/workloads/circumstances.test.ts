@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Anomaly } from "@flotilla/checkers";
 import { NetworkFault } from "@flotilla/rpc/control";
 import { type Injection, NOTHING_HIT } from "../kinds/fault-kind.ts";
-import { circumstances, clauseOf } from "./circumstances.ts";
+import { circumstances, describeInjection } from "./circumstances.ts";
 
 const kill = (pod: string): Injection => ({
   id: `db/${pod}`,
@@ -21,9 +21,9 @@ const partition: Injection = {
   fault: { kind: { $case: "network", value: NetworkFault.create({ lossPermille: 1000 }) } },
 };
 const faults = [
-  { ...clauseOf(partition), fromMs: 10_000, toMs: 20_000 },
-  { ...clauseOf(kill("b")), fromMs: 40_000, toMs: 40_000 },
-  { ...clauseOf(kill("c")), fromMs: 40_010, toMs: 40_010 },
+  { ...describeInjection(partition), fromMs: 10_000, toMs: 20_000 },
+  { ...describeInjection(kill("b")), fromMs: 40_000, toMs: 40_000 },
+  { ...describeInjection(kill("c")), fromMs: 40_010, toMs: 40_010 },
 ];
 
 const at = (kind: Anomaly["kind"], fromMs: number, toMs: number) =>

@@ -3,7 +3,7 @@ import { afterLast, groupBy } from "@flotilla/base";
 import type { Anomaly, Period } from "@flotilla/checkers";
 import { ProcessFault_State } from "@flotilla/rpc/control";
 import type { Injection } from "../kinds/fault-kind.ts";
-import { shortened } from "../kinds/name-list.ts";
+import { shortenList } from "../kinds/name-list.ts";
 
 /** Faults that are about as close to an anomaly as the closest are named too, since the targets of one step are hit one by one. */
 export const SIMULTANEOUS_MS = 1000;
@@ -24,7 +24,7 @@ export type FaultPeriod = FaultClause & Period;
 const enumerate = (names: readonly string[]): string => [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(" and ");
 const withoutNamespace = (id: string): string => afterLast(id, "/");
 
-export function clauseOf(injection: Injection): FaultClause {
+export function describeInjection(injection: Injection): FaultClause {
   const { id, what, peers = [], hits } = injection;
   const name = withoutNamespace(id);
   // The id of a fault on a node's process is the node.
@@ -45,7 +45,7 @@ export function clauseOf(injection: Injection): FaultClause {
     return during(name, others.length > 0 ? `was partitioned from ${enumerate(others)}` : "was partitioned");
   }
   if (kind?.$case === "volume") return during(name, "had disk faults");
-  if (kind?.$case === "power") return { conjunction: "when", subject: enumerate(shortened(kind.value.nodes)), predicate: "lost power" };
+  if (kind?.$case === "power") return { conjunction: "when", subject: enumerate(shortenList(kind.value.nodes)), predicate: "lost power" };
   if (kind?.$case !== "process" && kind?.$case !== "container") return during(`the fault on the ${what}`, LASTED);
   if (kind.value.state === ProcessFault_State.PAUSED) return during(target, "was paused");
   return hits.nodes.length > 0 ? { conjunction: "when", subject: name, predicate: "lost power" } : during(target, "was down");
@@ -53,18 +53,18 @@ export function clauseOf(injection: Injection): FaultClause {
 
 /** Returns what to append to an anomaly's summary, such as " when worker1 and worker2 lost power", or "" if no fault explains it. */
 export function circumstances({ kind, period }: Anomaly, faults: readonly FaultPeriod[]): string {
-  if (kind === "diverged") return clausesOf(faults, "after");
+  if (kind === "diverged") return formatClauses(faults, "after");
   // A fault can destroy what was written before it, but can't affect earlier reads.
   const candidates = faults.filter(({ fromMs }) => !period || kind === "lost" || fromMs <= period.toMs);
   const distance = ({ fromMs, toMs }: Period) => (period ? Math.max(0, fromMs - period.toMs, period.fromMs - toMs) : 0);
   const closestMs = candidates.reduce((closest, fault) => Math.min(closest, distance(fault)), Infinity);
   const nearby = candidates.filter((fault) => distance(fault) <= closestMs + SIMULTANEOUS_MS);
   const isLater = nearby.every(({ toMs }) => period !== undefined && period.fromMs > toMs + SIMULTANEOUS_MS);
-  return clausesOf(nearby, isLater ? "after" : undefined);
+  return formatClauses(nearby, isLater ? "after" : undefined);
 }
 
 /** Names faults at the end of a sentence: " while db-0 was paused". @param conjunction replaces their own */
-export function clausesOf(faults: readonly FaultClause[], conjunction?: string): string {
+export function formatClauses(faults: readonly FaultClause[], conjunction?: string): string {
   const clauses = [...groupBy(faults, ({ predicate }) => predicate)].map(([predicate, group]) => {
     return `${conjunction ?? group[0]?.conjunction} ${faultText(group)}${predicate === LASTED ? ` ${conjunction ? "began" : LASTED}` : ""}`;
   });

@@ -4,7 +4,7 @@
 import { basename, dirname } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
-import { DNS_DOMAIN, type Install, installDirsOf, nodeCommand, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
+import { DNS_DOMAIN, getInstallDirs, type Install, nodeCommand, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
 import { BUILT_IN_CLIENTS, type WorkloadSpec } from "../experiment/workload-types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { EXPERIMENT_LABEL } from "../watch/loads.ts";
@@ -42,7 +42,7 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
   const { name, install } = context;
   const labels = ownerLabels(context.experiment, workload);
   const nodeName = nodes[client % nodes.length];
-  const hostDirs = image ? [] : installDirsOf(install).map((path, i) => ({ name: `host-${i}`, path }));
+  const hostDirs = image ? [] : getInstallDirs(install).map((path, i) => ({ name: `host-${i}`, path }));
   const items = files.map((file, i) => ({ key: fileKey(i), path: basename(file) }));
   const hasFiles = files.length > 0;
   const container = {

@@ -1,8 +1,8 @@
 // Finds the pods that have a copy of a workload's data. Readiness plays no part: it may be stale, and a Ready pod may lack data.
 import {
-  controllerOf,
   type EndpointSlice,
   EndpointSlices,
+  getControllerRef,
   ignoreNotFound,
   isPodTerminating,
   type Pod,
@@ -12,7 +12,7 @@ import {
 import type { ApiClient } from "@flotilla/client";
 import type { WorkloadSpec } from "../experiment/workload-types.ts";
 import { SERVICE_LABEL } from "../kinds/services.ts";
-import { candidatesOf } from "../roles/holders.ts";
+import { findCandidates } from "../roles/holders.ts";
 
 const INSTANCE_LABEL = "app.kubernetes.io/instance";
 
@@ -50,7 +50,7 @@ export async function findReplicas(spec: WorkloadSpec, deps: ReplicaDeps): Promi
   const named = pods.filter(({ spec, status }) => !spec?.hostNetwork && status?.podIP && status.podIP === deps.lastServer);
   const servers = named.length > 0 ? named : routes.flatMap((route) => route.pods);
   const found = replicas?.labelSelector
-    ? candidatesOf({ namespace, labelSelector: replicas.labelSelector }, pods)
+    ? findCandidates({ namespace, labelSelector: replicas.labelSelector }, pods)
     : pods.filter((pod) => servers.some((server) => arePeers(server, pod)));
   if (found.length === 0) throw new Error("no pod was found; select them with replicas.labelSelector, or set replicas.read to false");
 
@@ -66,7 +66,7 @@ function arePeers(a: Pod, b: Pod): boolean {
   const isSameServer =
     share(({ spec }) => spec?.containers[0]?.image) && share(({ spec }) => spec?.containers[0]?.ports?.[0]?.containerPort);
   const isSameRelease = share(({ metadata }) => metadata.namespace) && share(({ metadata }) => metadata.labels?.[INSTANCE_LABEL]);
-  return a === b || share((pod) => controllerOf(pod)?.uid) || (isSameRelease && isSameServer);
+  return a === b || share((pod) => getControllerRef(pod)?.uid) || (isSameRelease && isSameServer);
 }
 
 /** The addresses that a built-in client is configured with. */

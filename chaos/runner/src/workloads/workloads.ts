@@ -10,7 +10,7 @@ import type { Finding, WorkloadProgress, WorkloadResult } from "../measure/verdi
 import type { Attempt } from "../watch/attempt.ts";
 import type { InjectionCallbacks } from "../watch/recovery-observer.ts";
 import { type CheckDeps, runChecks } from "./checks.ts";
-import { clauseOf, type FaultPeriod } from "./circumstances.ts";
+import { describeInjection, type FaultPeriod } from "./circumstances.ts";
 import { type EvaluationContext, evaluateWorkload, workloadFindings, workloadMetrics, workloadProgress } from "./evaluate.ts";
 import { Workload, type WorkloadDeps } from "./workload.ts";
 
@@ -53,7 +53,7 @@ export class Workloads {
 
   /** Returns callbacks that also record when the fault begins and ends. */
   observe(injection: Injection, callbacks: InjectionCallbacks): InjectionCallbacks {
-    const fault = { ...clauseOf(injection), fromMs: 0, toMs: Infinity };
+    const fault = { ...describeInjection(injection), fromMs: 0, toMs: Infinity };
     this.rememberPods();
     return {
       injected: (unixMs) => {

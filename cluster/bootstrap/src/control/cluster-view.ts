@@ -7,8 +7,8 @@ import { prepareNodeFault } from "@flotilla/control/nodes.ts";
 import type { Component, Fault } from "@flotilla/rpc/control";
 import { NodeAgentService, type NodeComponent } from "@flotilla/rpc/node";
 import { etcdLeader } from "../etcd.ts";
-import { addressOf, type HostNode, type Hosts } from "./hosts.ts";
-import { type ClusterSnapshot, componentsOf } from "./status.ts";
+import { getInternalIp, type HostNode, type Hosts } from "./hosts.ts";
+import { type ClusterSnapshot, mergeComponents } from "./status.ts";
 
 /** An agent waits up to two seconds for its container runtime. */
 const STATUS_TIMEOUT_MS = 3000;
@@ -53,7 +53,7 @@ export class ClusterView {
       holder("kube-scheduler"),
       holder("kube-controller-manager"),
       // The local etcd member may itself be paused or killed, in which case the leader is unknown.
-      self ? etcdLeader(this.clock, addressOf(self)).catch(() => "") : "",
+      self ? etcdLeader(this.clock, getInternalIp(self)).catch(() => "") : "",
     ]);
     return { "kube-scheduler": scheduler, "kube-controller-manager": manager, etcd };
   }
@@ -64,14 +64,14 @@ export class ClusterView {
     if (target && target.kind !== "unknown") return target;
     const snapshot = await this.snapshot();
     const names = snapshot.nodes.map(({ metadata }) => metadata.name!);
-    return resolveTarget(text, names, componentsOf(snapshot), snapshot.leaders);
+    return resolveTarget(text, names, mergeComponents(snapshot), snapshot.leaders);
   };
 
   /** Only asks the agents of known hosts, so that a paused API server or etcd member can be resumed. */
   private async findWithoutApi(text: string): Promise<Target<Component>> {
     const leaders = { "kube-scheduler": "", "kube-controller-manager": "", etcd: "" };
     const reported = await this.reportedComponents(text.split("@")[1]);
-    return resolveTarget(text, [...reported.keys()], componentsOf({ nodes: [], pods: [], leaders, reported }), leaders);
+    return resolveTarget(text, [...reported.keys()], mergeComponents({ nodes: [], pods: [], leaders, reported }), leaders);
   }
 
   /** Resolves the targets of a fault. @throws UsageError if there are none, or if multi-host clusters don't support it */

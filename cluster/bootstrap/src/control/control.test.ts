@@ -5,7 +5,7 @@ import { test } from "node:test";
 import type { Node, Pod } from "@flotilla/api";
 import { NodeComponent, NodeComponent_State } from "@flotilla/rpc/node";
 import { unreachableKubeletWarnings } from "./kubelet-ports.ts";
-import { componentsOf, hostWarnings, nodeStatusesOf } from "./status.ts";
+import { buildNodeStatuses, hostWarnings, mergeComponents } from "./status.ts";
 
 const addresses = new Map([
   ["berlin", "10.61.1.2"],
@@ -23,7 +23,7 @@ const pod = (labels: Record<string, string>, nodeName: string, ready: string): P
 test("the status of hosts and components comes from the API, unless an agent reports on them", () => {
   const nodes = [node("berlin", "True", { "node-role.kubernetes.io/control-plane": "" }), node("madrid", "Unknown")];
   assert.deepEqual(
-    nodeStatusesOf(nodes).map(({ name, role, address, state }) => [name, role, address, state]),
+    buildNodeStatuses(nodes).map(({ name, role, address, state }) => [name, role, address, state]),
     [
       ["berlin", "control-plane", "10.61.1.2", "running"],
       ["madrid", "worker", "10.61.2.2", "unreachable"],
@@ -36,11 +36,9 @@ test("the status of hosts and components comes from the API, unless an agent rep
     pod({}, "berlin", "True"),
   ];
   assert.deepEqual(
-    componentsOf({ nodes, pods, leaders: { etcd: "berlin" }, reported: new Map([["berlin", [paused]]]) }).map(({ name, state, leader }) => [
-      name,
-      state,
-      leader,
-    ]),
+    mergeComponents({ nodes, pods, leaders: { etcd: "berlin" }, reported: new Map([["berlin", [paused]]]) }).map(
+      ({ name, state, leader }) => [name, state, leader],
+    ),
     [
       ["etcd-berlin", "not ready", true],
       ["kubelet-berlin", "paused", false],

@@ -20,7 +20,7 @@ export class HostNode implements AgentNode {
 
   constructor(node: Node, socket: string, clock: Clock) {
     this.name = node.metadata.name ?? "";
-    this.address = addressOf(node);
+    this.address = getInternalIp(node);
     // Behind NAT, its packets can't be told apart from those of other hosts there.
     this.peerAddress = isBehindNat(node) ? "" : this.address;
     this.socket = socket;
@@ -53,12 +53,12 @@ export class Hosts {
   /** Lists the Node objects, and updates `all`. */
   async nodes(): Promise<Node[]> {
     const { items } = await this.api.list(Nodes);
-    const reachable = items.filter((node) => addressOf(node) !== "");
+    const reachable = items.filter((node) => getInternalIp(node) !== "");
     const found = await Promise.all(reachable.map(async (node) => ({ node, socket: await this.socketOf(node) })));
     const before = this.known;
     const hosts = found.map(({ node, socket }) => {
       const known = before.get(node.metadata.name ?? "");
-      return known?.address === addressOf(node) ? known : new HostNode(node, socket, this.clock);
+      return known?.address === getInternalIp(node) ? known : new HostNode(node, socket, this.clock);
     });
     this.known = new Map(hosts.map((host) => [host.name, host]));
     for (const host of before.values()) if (!hosts.includes(host)) host.channel.close();
@@ -92,12 +92,12 @@ export class Hosts {
   }
 
   private async socketOf(node: Node): Promise<string> {
-    return node.metadata.name === this.self ? AGENT_SOCKET : this.tunnels.open(joinHostPort(addressOf(node), AGENT_PORT));
+    return node.metadata.name === this.self ? AGENT_SOCKET : this.tunnels.open(joinHostPort(getInternalIp(node), AGENT_PORT));
   }
 }
 
 /** Returns the node's InternalIP, or "". */
-export const addressOf = ({ status }: Node): string => status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
+export const getInternalIp = ({ status }: Node): string => status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
 
 /** Whether the host is behind NAT. Its node IP is then the first address of its pod CIDR (`flotilla join --behind-nat`). */
-const isBehindNat = (node: Node): boolean => node.spec?.podCIDRs?.some((range) => range.startsWith(`${addressOf(node)}/`)) === true;
+const isBehindNat = (node: Node): boolean => node.spec?.podCIDRs?.some((range) => range.startsWith(`${getInternalIp(node)}/`)) === true;

@@ -2,4 +2,4 @@
 export type { DashboardHandle, HostActor } from "./actor.ts";
 export type { Hosts } from "./hosts.ts";
 export { startControlServer } from "./server.ts";
-export { nodeStatusesOf } from "./status.ts";
+export { buildNodeStatuses } from "./status.ts";

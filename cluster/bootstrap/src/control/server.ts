@@ -19,7 +19,7 @@ import { type DashboardHandle, HostActor } from "./actor.ts";
 import { ClusterView } from "./cluster-view.ts";
 import { Hosts } from "./hosts.ts";
 import { unreachableKubeletWarnings } from "./kubelet-ports.ts";
-import { type ClusterSnapshot, componentsOf, hostWarnings, nodeStatusesOf } from "./status.ts";
+import { buildNodeStatuses, type ClusterSnapshot, hostWarnings, mergeComponents } from "./status.ts";
 
 const ADMIN = join(KUBERNETES, "admin.conf");
 const ETCDCTL_ENVIRONMENT = [
@@ -111,7 +111,7 @@ function controlBackend(
     nodeShell: async (node) => ({ agentSocket: (await view.hosts.find(node)).socket, etcdctlArgv: ["env", ...ETCDCTL_ENVIRONMENT] }),
     tunnel: (address) => tunnels.open(address),
     async etcdAccess() {
-      const controlPlanes = nodeStatusesOf(await view.hosts.nodes()).filter(({ role }) => role === "control-plane");
+      const controlPlanes = buildNodeStatuses(await view.hosts.nodes()).filter(({ role }) => role === "control-plane");
       const members = controlPlanes.map(({ name, address }) => ({ node: name, address: joinHostPort(address, 2379) }));
       return { members, ...etcdCredentials() };
     },
@@ -123,7 +123,7 @@ function controlBackend(
 }
 
 function statusOf(snapshot: ClusterSnapshot, server: string, failover: Failover): Omit<StatusReply, "warnings"> {
-  const nodes = nodeStatusesOf(snapshot.nodes);
+  const nodes = buildNodeStatuses(snapshot.nodes);
   const controlPlanes = nodes.filter(({ role }) => role === "control-plane").length;
   return {
     config: ClusterConfig.create({
@@ -136,7 +136,7 @@ function statusOf(snapshot: ClusterSnapshot, server: string, failover: Failover)
     state: "running",
     server,
     nodes,
-    components: componentsOf(snapshot),
+    components: mergeComponents(snapshot),
     failoverShortcuts: activeShortcuts({ failover }),
   };
 }

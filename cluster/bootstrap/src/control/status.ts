@@ -3,7 +3,7 @@ import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
 import type { StatusReply } from "@flotilla/rpc/control";
 import { type NodeComponent, NodeComponent_State } from "@flotilla/rpc/node";
-import { addressOf } from "./hosts.ts";
+import { getInternalIp } from "./hosts.ts";
 
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
@@ -26,11 +26,11 @@ function stateOf({ status }: Node): string {
   return ready === "True" ? "running" : ready === "False" ? "not ready" : "unreachable";
 }
 
-export const nodeStatusesOf = (nodes: readonly Node[]): NodeSummary[] =>
+export const buildNodeStatuses = (nodes: readonly Node[]): NodeSummary[] =>
   nodes.map((node) => ({
     name: node.metadata.name!,
     role: CONTROL_PLANE in (node.metadata.labels ?? {}) ? "control-plane" : "worker",
-    address: addressOf(node),
+    address: getInternalIp(node),
     state: stateOf(node),
     runtime: node.status?.nodeInfo?.containerRuntimeVersion?.split("://")[0] ?? "",
   }));
@@ -41,8 +41,8 @@ const nameOf = ({ metadata }: Pod): string | undefined => metadata.labels?.["com
 const STATES = { [NodeComponent_State.EXITED]: "exited", [NodeComponent_State.PAUSED]: "paused", [NodeComponent_State.RUNNING]: "running" };
 
 /** Combines what the API knows about components, such as their readiness, with what the agents see of their processes. */
-export function componentsOf({ nodes, pods, leaders, reported }: ClusterSnapshot): Component[] {
-  const kubelets = nodeStatusesOf(nodes).map(({ name, state }) => ({ component: "kubelet", node: name, state, restarts: 0, pid: 0 }));
+export function mergeComponents({ nodes, pods, leaders, reported }: ClusterSnapshot): Component[] {
+  const kubelets = buildNodeStatuses(nodes).map(({ name, state }) => ({ component: "kubelet", node: name, state, restarts: 0, pid: 0 }));
   const others = pods.flatMap((pod) => {
     const component = nameOf(pod);
     const node = pod.spec?.nodeName;
@@ -71,7 +71,7 @@ export function componentsOf({ nodes, pods, leaders, reported }: ClusterSnapshot
 
 /** Returns a warning with advice for each unreachable host. */
 export const hostWarnings = (nodes: readonly Node[]): string[] =>
-  nodeStatusesOf(nodes)
+  buildNodeStatuses(nodes)
     .filter(({ state }) => state === "unreachable")
     .map(
       ({ name }) =>

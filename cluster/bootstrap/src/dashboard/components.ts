@@ -3,8 +3,8 @@ import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { NodeSpec } from "@flotilla/cluster-spec";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
-import { entriesOf, type Key, type ProcessEntry } from "@flotilla/recording";
-import { nodeStatusesOf } from "../control/index.ts";
+import { type Key, listEntries, type ProcessEntry } from "@flotilla/recording";
+import { buildNodeStatuses } from "../control/index.ts";
 import type { MultiHostCluster } from "./cluster.ts";
 
 const STATIC_PODS = { namespace: "kube-system", labelSelector: "tier=control-plane" };
@@ -53,7 +53,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         existing.add(key);
         live.set(key, entry);
       };
-      cluster.spec.nodes = nodeStatusesOf(all.items).map(({ name, role, address }) => ({
+      cluster.spec.nodes = buildNodeStatuses(all.items).map(({ name, role, address }) => ({
         name,
         address,
         role: role as NodeSpec["role"],
@@ -75,7 +75,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         live.report({ type: "process-started", at: entry.startedAt ?? clock.now(), process: key, pid: 0 });
       }
       for (const type of ["node", "process"] as const) {
-        for (const [key] of [...entriesOf(live.table, type)]) if (!existing.has(key)) live.delete(key);
+        for (const [key] of [...listEntries(live.table, type)]) if (!existing.has(key)) live.delete(key);
       }
     },
   };

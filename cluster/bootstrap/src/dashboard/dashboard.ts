@@ -2,10 +2,10 @@ import type { Failover, Install, Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import {
   apiCollectors,
-  assetsOf,
   type DashboardDeps,
   type DashboardOptions,
   DashboardServer,
+  getAssetsDirectory,
   members,
   openTerminal,
   sharedRoutes,
@@ -46,7 +46,7 @@ export async function openHostDashboard(
     return channel;
   };
   await server.open<MultiHostCluster>({
-    assets: assetsOf(install),
+    assets: getAssetsDirectory(install),
     routes: {
       ...sharedRoutes({
         clock: deps.clock,

@@ -4,7 +4,7 @@ import { Secrets } from "@flotilla/api";
 import type { Timer } from "@flotilla/base";
 import { type BootstrapToken, parseBootstrapToken } from "@flotilla/pki";
 import { putAll } from "../cluster-objects.ts";
-import { clientOf } from "../control-plane.ts";
+import { createClient } from "../control-plane.ts";
 import type { HostDeps } from "../dependencies.ts";
 import { uploadCertificates } from "../shared-certificates.ts";
 import { listTokens, secretName, tokenSecret } from "../tokens.ts";
@@ -54,7 +54,7 @@ export function syncJoinCredentials(deps: HostDeps, read: () => JoinCredentials)
 }
 
 async function accept(deps: HostDeps, { token, certificateKey }: JoinCredentials): Promise<void> {
-  const client = clientOf(deps, "admin.conf");
+  const client = createClient(deps, "admin.conf");
   try {
     await putAll(client, deps.clock, [tokenSecret({ token, ttlMs: 0, description: DESCRIPTION }, deps.clock.now())]);
     await uploadCertificates(deps, client, certificateKey, false);

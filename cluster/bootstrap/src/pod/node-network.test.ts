@@ -7,18 +7,18 @@ import { systemClock } from "@flotilla/process";
 import { clusterExists } from "./existing-cluster.ts";
 import { natScript } from "./nat.ts";
 import { checkOuterConflicts } from "./node-network.ts";
-import { addressOf, parseOrdinal } from "./ordinals.ts";
+import { getNodeAddress, parseOrdinal } from "./ordinals.ts";
 import { findPeers, namespaceDomain } from "./peers.ts";
 
 const RANGE = "10.200.0.0/16";
 
 test("a node's address is derived from its pod's name", () => {
   const addresses = ["flotilla-cp-0", "my-flotilla-cp-2", "flotilla-worker-0", "flotilla-worker-300"].map((pod) =>
-    addressOf(RANGE, parseOrdinal(pod)!),
+    getNodeAddress(RANGE, parseOrdinal(pod)!),
   );
   assert.deepEqual(addresses, ["10.200.0.11", "10.200.0.13", "10.200.1.1", "10.200.2.45"]);
   assert.equal(parseOrdinal("flotilla-0"), undefined);
-  assert.throws(() => addressOf("10.200.0.0/24", parseOrdinal("x-worker-0")!), /has no address for worker 0/);
+  assert.throws(() => getNodeAddress("10.200.0.0/24", parseOrdinal("x-worker-0")!), /has no address for worker 0/);
 });
 
 test("rejects CIDRs that the outer cluster uses", () => {

@@ -1,4 +1,4 @@
-import { addressAt, parseCidr, sizeOf } from "@flotilla/base";
+import { addressAt, countAddresses, parseCidr } from "@flotilla/base";
 
 /** A node's role and StatefulSet ordinal, taken from its pod's name: "flotilla-cp-0", "flotilla-worker-2". */
 export interface NodeOrdinal {
@@ -20,9 +20,9 @@ export function parseOrdinal(pod: string): NodeOrdinal | undefined {
  * the first worker 10.200.1.1.
  * @throws Error if the CIDR is too small
  */
-export function addressOf(cidr: string, { role, number }: NodeOrdinal): string {
+export function getNodeAddress(cidr: string, { role, number }: NodeOrdinal): string {
   const parsed = parseCidr(cidr)!;
   const offset = FIRST[role] + number;
-  if (offset > sizeOf(parsed) - 2n) throw new Error(`the range ${cidr} has no address for ${role} ${number}: use a larger one`);
+  if (offset > countAddresses(parsed) - 2n) throw new Error(`the range ${cidr} has no address for ${role} ${number}: use a larger one`);
   return addressAt(parsed, offset);
 }

@@ -1,5 +1,5 @@
 import { beforeFirst, ignoreErrorCodes } from "@flotilla/base";
-import { addressOf, type NodeOrdinal, parseOrdinal } from "./ordinals.ts";
+import { getNodeAddress, type NodeOrdinal, parseOrdinal } from "./ordinals.ts";
 
 /** Another node, with its stable address and its current pod IP. */
 export interface Peer {
@@ -29,7 +29,7 @@ export async function findPeers(dns: Dns, service: string, port: string, cidr: s
     if (!ordinal || pod === self) return [];
     // A pod may have been deleted since the SRV query.
     const [address] = (await dns.resolve4(host).catch(ignoreErrorCodes("ENOTFOUND", "ENODATA"))) ?? [];
-    return address === undefined ? [] : [{ stable: addressOf(cidr, ordinal), pod: address, role: ordinal.role }];
+    return address === undefined ? [] : [{ stable: getNodeAddress(cidr, ordinal), pod: address, role: ordinal.role }];
   });
   return (await Promise.all(found)).flat();
 }

@@ -11,7 +11,7 @@ import { createSupervisor } from "../supervisor.ts";
 import { firstStart, isMember } from "./first-start.ts";
 import { readJoinCredentials, syncJoinCredentials } from "./join-credentials.ts";
 import { checkOuterConflicts, egressRoute, NodeNetwork } from "./node-network.ts";
-import { addressOf, parseOrdinal } from "./ordinals.ts";
+import { getNodeAddress, parseOrdinal } from "./ordinals.ts";
 import { findPeers, namespaceDomain } from "./peers.ts";
 import { renewCredentials } from "./renew-credentials.ts";
 
@@ -50,7 +50,7 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
   if (!ordinal) throw new Error(`"${name}" is not a pod name from a StatefulSet of Flotilla's Helm chart`);
   const layout = hostLayout(name);
   const range = flags["node-cidr"];
-  const address = addressOf(range, ordinal);
+  const address = getNodeAddress(range, ordinal);
   const network = await startNetwork(deps, flags, { name, range, address });
   const running: Component[] = [];
   const wireAddress = (stable: string) => network.others.find((other) => other.stable === stable)?.pod ?? stable;

@@ -14,7 +14,7 @@ import { formatFileHint } from "../container-hints.ts";
 import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { DEFAULT_NAME } from "../select-cluster.ts";
-import { type CommonOptions, type Settings, settingsOf } from "../settings.ts";
+import { type CommonOptions, readSettings, type Settings } from "../settings.ts";
 import { common, count, DISCARD_HELP, parseInteger } from "./common.ts";
 import { faultCommands } from "./faults.ts";
 
@@ -173,7 +173,7 @@ function authoringCommands(chaos: Command, context: Context): void {
     .option("--recovery <duration>", "maximum recovery time")
     .option("--experiment <name>", "the name of the experiment")
     .action(async (file: string | undefined, options: CommonOptions & Record<string, string>) => {
-      const settings = settingsOf(options, context.hostEnv);
+      const settings = readSettings(options, context.hostEnv);
       const promptFlags = [
         "target",
         "namespace",
@@ -214,7 +214,7 @@ function reportCommands(chaos: Command, context: Context): void {
     .option("--report <dir>", "directory of the reports (default: .reports next to the cluster directories)")
     .option("--open", "open the latest HTML report in the browser")
     .action(async (experiment: string | undefined, options: CommonOptions & { report?: string; open?: boolean }) => {
-      const settings = settingsOf(options, context.hostEnv);
+      const settings = readSettings(options, context.hostEnv);
       const args = [`--report-dir=${reportsOf(settings, options.report)}`, "--list-reports"];
       process.exitCode = await runChaos(context.hostEnv.dist, [
         ...args,
@@ -231,7 +231,7 @@ function reportCommands(chaos: Command, context: Context): void {
     .action(async (a: string, b: string, options: CommonOptions & { report?: string }) => {
       const missing = [a, b].find((report) => !existsSync(report));
       if (missing) throw new UsageError(`${missing}: no such file`);
-      const dir = reportsOf(settingsOf(options, context.hostEnv), options.report);
+      const dir = reportsOf(readSettings(options, context.hostEnv), options.report);
       process.exitCode = await runChaos(context.hostEnv.dist, [
         `--compare=${resolve(a)}`,
         `--compare=${resolve(b)}`,

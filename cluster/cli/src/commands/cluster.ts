@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
-import { ForeignDirectoryError, ownershipOf } from "@flotilla/process/owned-directory.ts";
+import { ForeignDirectoryError, readOwnership } from "@flotilla/process/owned-directory.ts";
 import type { Command } from "commander";
 import { type Context, targetsHostCluster } from "../context.ts";
 import { addContext, removeContexts } from "../context-files.ts";
 import { clusterExists, runRemoval } from "../daemon.ts";
 import { UsageError } from "../errors.ts";
 import { clustersIn } from "../select-cluster.ts";
-import { settingsOf } from "../settings.ts";
+import { readSettings } from "../settings.ts";
 import { common } from "./common.ts";
 import { powerCommands } from "./power.ts";
 import { upCommand } from "./up.ts";
@@ -26,17 +26,17 @@ export function clusterCommands(program: Command, context: Context): void {
 
   powerCommands(program, context, {
     stopped: async (options) => {
-      const { controlSocket, stateDir } = settingsOf(options, context.hostEnv);
+      const { controlSocket, stateDir } = readSettings(options, context.hostEnv);
       await waitForDaemonExit(context, controlSocket);
       return stateDir;
     },
-    started: async (options, kubeconfig) => void (await addContext(settingsOf(options, context.hostEnv), kubeconfig, context.clock)),
+    started: async (options, kubeconfig) => void (await addContext(readSettings(options, context.hostEnv), kubeconfig, context.clock)),
   });
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
 async function down(context: Context, options: any): Promise<void> {
-  const settings = settingsOf(options, context.hostEnv);
+  const settings = readSettings(options, context.hostEnv);
   const clusters = clustersIn(dirname(settings.stateDir));
   // Otherwise the container would keep running without a cluster.
   if (!options.name && context.hostEnv.removal) {
@@ -53,7 +53,7 @@ async function down(context: Context, options: any): Promise<void> {
     );
   }
   context.selected.cluster = settings.name;
-  const ownership = ownershipOf(settings.stateDir, CLUSTER_DIRECTORY);
+  const ownership = readOwnership(settings.stateDir, CLUSTER_DIRECTORY);
   if (ownership === "foreign") throw new ForeignDirectoryError(settings.stateDir, CLUSTER_DIRECTORY);
   const existed = clusterExists(settings);
   const warnings = await removeContexts(settings, existed, context.clock);

@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 import type { Context } from "../context.ts";
 import { runDoctor } from "../daemon.ts";
-import { settingsOf } from "../settings.ts";
+import { readSettings } from "../settings.ts";
 import { common } from "./common.ts";
 import { readConfigFile } from "./component-options.ts";
-import { configOf, runtimeOption } from "./up.ts";
+import { buildUpConfig, runtimeOption } from "./up.ts";
 
 /** Adds the command `doctor`. The checks are in flotillad, which also runs them for `up` and `start`. */
 export function doctorCommand(program: Command, context: Context): void {
@@ -17,9 +17,9 @@ export function doctorCommand(program: Command, context: Context): void {
     .option("--config <file>", "check the nodes, ports and CIDRs of this cluster file; - reads it from stdin")
     .action(async (options) => {
       const file = options.config === undefined ? undefined : readConfigFile(options.config);
-      const settings = settingsOf({ ...options, name: options.name ?? file?.name }, context.hostEnv);
+      const settings = readSettings({ ...options, name: options.name ?? file?.name }, context.hostEnv);
       context.selected.cluster = settings.name;
-      const { report, hasErrors } = await runDoctor(settings, context.hostEnv, configOf(context, settings.name, options, file));
+      const { report, hasErrors } = await runDoctor(settings, context.hostEnv, buildUpConfig(context, settings.name, options, file));
       context.print(context.rewriteHints(report));
       if (hasErrors) process.exitCode = 1;
     });

@@ -7,9 +7,9 @@ import { type Context, targetsHostCluster } from "../context.ts";
 import { runDoctor } from "../daemon.ts";
 import { UsageError } from "../errors.ts";
 import { exportLogs, hasClusterFiles } from "../export-logs/bundle.ts";
-import { settingsOf } from "../settings.ts";
+import { readSettings } from "../settings.ts";
 import { common } from "./common.ts";
-import { configOf } from "./up.ts";
+import { buildUpConfig } from "./up.ts";
 
 /** Adds the command `export logs`. */
 export function exportCommands(program: Command, context: Context): void {
@@ -21,7 +21,7 @@ export function exportCommands(program: Command, context: Context): void {
     )
     .action(async (requestedDir: string | undefined, options) => {
       const { hostEnv, clock } = context;
-      const settings = settingsOf(options, hostEnv);
+      const settings = readSettings(options, hostEnv);
       if (await targetsHostCluster(options, settings)) throw new UsageError("this command is not supported on multi-host clusters yet");
       context.selected.cluster = settings.name;
       if (!hasClusterFiles(settings.stateDir)) {
@@ -32,7 +32,7 @@ export function exportCommands(program: Command, context: Context): void {
           ? mkdtempSync(join(hostEnv.hostWorkspace ? WORKSPACE : tmpdir(), "flotilla-logs-"))
           : emptyDirectory(requestedDir);
       const doctor = async () =>
-        (await runDoctor({ ...settings, output: "text" }, hostEnv, configOf(context, settings.name, {}, undefined))).report;
+        (await runDoctor({ ...settings, output: "text" }, hostEnv, buildUpConfig(context, settings.name, {}, undefined))).report;
       const { files, missing, checkedForSecrets } = await exportLogs(settings.stateDir, dir, {
         clock,
         doctor,

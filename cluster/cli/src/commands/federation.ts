@@ -6,7 +6,7 @@ import type { Context } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { join, removeAccess, serverIn, unjoin } from "../federation/membership.ts";
 import { clustersIn } from "../select-cluster.ts";
-import { type CommonOptions, settingsOf } from "../settings.ts";
+import { type CommonOptions, readSettings } from "../settings.ts";
 import { withApi, withKubeconfig } from "../why/with-api.ts";
 import { common } from "./common.ts";
 
@@ -20,8 +20,8 @@ interface MemberOptions extends CommonOptions {
 
 /** Returns the state directory of the federation selected by --name, or of the only one. */
 function federationDir(options: CommonOptions, context: Context): string {
-  if (options.name) return settingsOf(options, context.hostEnv).stateDir;
-  const { stateDir } = settingsOf({ ...options, name: "any" }, context.hostEnv);
+  if (options.name) return readSettings(options, context.hostEnv).stateDir;
+  const { stateDir } = readSettings({ ...options, name: "any" }, context.hostEnv);
   const dir = dirname(stateDir);
   const found = clustersIn(dir).filter((name) => {
     const { spec } = JSON.parse(readFileSync(joinPath(dir, name, "cluster.json"), "utf8")) as { spec?: { federation?: true } };

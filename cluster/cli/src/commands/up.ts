@@ -9,7 +9,7 @@ import { ControlError } from "../control.ts";
 import { clusterExists } from "../daemon.ts";
 import { DEFAULT_DOCKER_ENDPOINT, dockerEndpoint } from "../docker-context.ts";
 import { UsageError } from "../errors.ts";
-import { settingsOf } from "../settings.ts";
+import { readSettings } from "../settings.ts";
 import { common, count } from "./common.ts";
 import { type ConfigFile, componentChanges, componentOptions, readConfigFile } from "./component-options.ts";
 import { nextSteps } from "./next-steps.ts";
@@ -21,7 +21,7 @@ export const runtimeOption = (): Option =>
     "containerd",
   ]);
 
-/** Adds the command `up` with its options. `configOf` converts them for flotillad. */
+/** Adds the command `up` with its options. `buildUpConfig` converts them for flotillad. */
 export function upCommand(program: Command, context: Context): void {
   componentOptions(common(program.command("up")))
     .summary("Create or update a cluster (idempotent)")
@@ -86,7 +86,7 @@ const zonesOf = (cloud: string | true | undefined): string[] =>
 
 /** Converts the options of the command line into the configuration that flotillad expects. A new option gets a field here. */
 // biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
-export function configOf(context: Context, clusterName: string, options: any, clusterFile: ConfigFile | undefined) {
+export function buildUpConfig(context: Context, clusterName: string, options: any, clusterFile: ConfigFile | undefined) {
   return {
     name: clusterName,
     controlPlanes: options.controlPlanes ?? 0,
@@ -127,9 +127,9 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
     throw new UsageError("--federation needs root: without it, clusters on the same host can't reach each other");
   }
   if (options.allowHostAccess && !options.from) throw new UsageError("--allow-host-access needs --from");
-  const config = configOf(context, settingsOf(options, context.hostEnv).name, options, clusterFile);
+  const config = buildUpConfig(context, readSettings(options, context.hostEnv).name, options, clusterFile);
   const composeCluster = context.hostEnv.daemonFlags?.["FLOTILLAD_COMPOSE_CLUSTER"];
-  if (composeCluster && config.name !== composeCluster && !clusterExists(settingsOf(options, context.hostEnv))) {
+  if (composeCluster && config.name !== composeCluster && !clusterExists(readSettings(options, context.hostEnv))) {
     throw new UsageError(
       `a Compose project has one cluster, because it only publishes the ports of that one. For another, start a second project on the host, with other ports in ${config.name}.env (see docs/guides/docker.md): docker compose -p ${config.name} --env-file ${config.name}.env up --wait`,
     );

@@ -2,7 +2,7 @@ import { hasLength } from "@flotilla/base";
 import type { Command } from "commander";
 import type { CommandContext, CommandSession } from "../command-context.ts";
 import { DrillLockedError, UsageError } from "../errors.ts";
-import { languageOf } from "../language.ts";
+import { resolveLanguage } from "../language.ts";
 import { type ExplainDeps, explainTarget, type Named } from "../why/explain.ts";
 import { explanationText, healthyMessage } from "../why/print.ts";
 import { toJson } from "../why/to-json.ts";
@@ -30,7 +30,7 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
     .action((args: string[], options) =>
       context.withCluster(options, async (session) => {
         if (isLocked?.(session)) throw new DrillLockedError();
-        const language = languageOf(options.language, locale);
+        const language = resolveLanguage(options.language, locale);
         const named = parseObject(args);
         const { snapshot, found, warnings } = await withApi(session, (deps) => explainTarget(deps, session, named, options.namespace));
         if (session.settings.output === "json") {

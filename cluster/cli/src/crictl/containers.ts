@@ -9,6 +9,7 @@ import {
   enumName,
   type Format,
   formatOption,
+  formatStructured,
   type ListOptions,
   listCommand,
   matches,
@@ -17,7 +18,6 @@ import {
   printList,
   shortId,
   size,
-  structured,
   timestamp,
   toMilliseconds,
 } from "./output.ts";
@@ -88,7 +88,7 @@ async function inspect(session: Session, id: string, format: Format): Promise<vo
     startedAt: timestamp(status.startedAt),
     finishedAt: timestamp(status.finishedAt),
   };
-  session.print(structured({ ...info, status: readable }, format));
+  session.print(formatStructured({ ...info, status: readable }, format));
 }
 
 interface LogsOptions {

@@ -1,7 +1,7 @@
 import { type Image, ImageSpec, ImageServiceService as Images } from "@flotilla/rpc/cri";
 import type { Command } from "commander";
 import type { Session } from "./deps.ts";
-import { type Format, formatOption, type ListOptions, listCommand, printList, size, structured } from "./output.ts";
+import { type Format, formatOption, formatStructured, type ListOptions, listCommand, printList, size } from "./output.ts";
 
 /** Returns the repository and the tag of each of an image's names. */
 function namesOf({ repoTags, repoDigests }: Image): string[][] {
@@ -35,7 +35,7 @@ export function addImageCommands(program: Command, session: Session): void {
       for (const name of names) {
         const { image } = await call(Images.imageStatus, { image: ImageSpec.create({ image: name }), verbose: false });
         if (!image) throw new Error(`no such image "${name}" present`);
-        print(structured({ status: image }, output));
+        print(formatStructured({ status: image }, output));
       }
     });
   program

@@ -46,7 +46,7 @@ export type Format = "json" | "yaml" | "table";
 export const formatOption = (choices: Format[], fallback: Format): Option =>
   new Option("-o, --output <format>", "Output format").choices(choices).default(fallback);
 
-export const structured = (value: unknown, format: Format): string =>
+export const formatStructured = (value: unknown, format: Format): string =>
   format === "yaml" ? stringify(value, { sortMapEntries: true, lineWidth: 0 }) : `${JSON.stringify(value, null, 2)}\n`;
 
 /** The values of a verbose response's `info` are JSON, by convention. */
@@ -76,7 +76,7 @@ export interface List {
 }
 
 export function printList({ print }: Session, { quiet, trunc, output }: ListOptions, { ids, response, rows }: List): void {
-  if (output !== "table") print(structured(response, output));
+  if (output !== "table") print(formatStructured(response, output));
   else if (quiet) print(ids.map((id) => `${id}\n`).join(""));
   else print(columns(rows(trunc ? shortId : (id) => id)));
 }

@@ -7,13 +7,13 @@ import {
   enumName,
   type Format,
   formatOption,
+  formatStructured,
   type ListOptions,
   listCommand,
   matches,
   newestFirst,
   parseInfo,
   printList,
-  structured,
   timestamp,
   toMilliseconds,
 } from "./output.ts";
@@ -79,7 +79,7 @@ export function addPodCommands(program: Command, session: Session): void {
       for (const podSandboxId of ids) {
         const { status, info } = await call(Runtime.podSandboxStatus, { podSandboxId, verbose: true });
         const readable = status && { ...status, state: enumName(PodSandboxState, status.state), createdAt: timestamp(status.createdAt) };
-        print(structured({ ...parseInfo(info), status: readable }, output));
+        print(formatStructured({ ...parseInfo(info), status: readable }, output));
       }
     });
   program

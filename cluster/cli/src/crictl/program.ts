@@ -4,7 +4,7 @@ import { Command, CommanderError } from "commander";
 import { addContainerCommands } from "./containers.ts";
 import type { CrictlDeps, Session } from "./deps.ts";
 import { addImageCommands } from "./images.ts";
-import { type Format, formatOption, parseInfo, structured } from "./output.ts";
+import { type Format, formatOption, formatStructured, parseInfo } from "./output.ts";
 import { addPodCommands } from "./pods.ts";
 
 /**
@@ -39,7 +39,7 @@ function addRuntimeCommands(program: Command, { call, print }: Session): void {
     .addOption(formatOption(["json", "yaml"], "json"))
     .action(async ({ output }: { output: Format }) => {
       const { info, ...rest } = await call(Runtime.status, { verbose: true });
-      print(structured({ ...rest, ...parseInfo(info) }, output));
+      print(formatStructured({ ...rest, ...parseInfo(info) }, output));
     });
   program
     .command("version")

@@ -50,7 +50,7 @@ export type ServerFlags = Record<Exclude<keyof typeof SERVER_FLAGS, "authorizati
 };
 
 /** Picks those flags from the API server's command line. The API server itself validates them. */
-export function serverFlagsOf(args: string[]): ServerFlags {
+export function getServerFlags(args: string[]): ServerFlags {
   return parseArgs({ args, options: SERVER_FLAGS, strict: false }).values as ServerFlags;
 }
 

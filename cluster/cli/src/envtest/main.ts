@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemRandom } from "@flotilla/process/system-random.ts";
-import { type Plan, planExtras, requestedExtras, serverFlagsOf } from "./extras.ts";
+import { getServerFlags, type Plan, planExtras, requestedExtras } from "./extras.ts";
 
 const PARENT_POLL_MS = 200;
 
@@ -34,7 +34,7 @@ async function runApiServer(): Promise<void> {
   const extras = requestedExtras(process.env);
   if (!extras) return run(args);
 
-  const server = serverFlagsOf(flags);
+  const server = getServerFlags(flags);
   // envtest deletes its certificate directory, even if it had to kill this process.
   const directory = mkdtempSync(join(existsSync(server["cert-dir"]) ? server["cert-dir"] : tmpdir(), "flotilla-envtest-"));
   process.on("exit", () => rmSync(directory, { recursive: true, force: true }));

@@ -36,7 +36,11 @@ export interface RangeOptions {
 }
 
 /** @throws CtlError */
-export function rangeOf(args: readonly string[], { prefix, fromKey }: RangeOptions, command: string): { key: Buffer; rangeEnd: Buffer } {
+export function parseKeyRange(
+  args: readonly string[],
+  { prefix, fromKey }: RangeOptions,
+  command: string,
+): { key: Buffer; rangeEnd: Buffer } {
   const [first, end] = args;
   if (first === undefined || args.length > 2)
     throw new CtlError(`${command} command needs one argument as key and an optional argument as range_end`, BAD_ARGS);
@@ -51,7 +55,7 @@ export function rangeOf(args: readonly string[], { prefix, fromKey }: RangeOptio
   };
 }
 
-export const leaseOf = (text: string | undefined): string =>
+export const parseLease = (text: string | undefined): string =>
   text ? idFromHex(text, (why) => `bad lease ID (${why}), expecting ID in Hex`) : "0";
 
 /** The options and arguments of `get`, `put` and `del`, which transactions have as well. */
@@ -78,7 +82,7 @@ export const keyCommands = {
       if (!["l", "s"].includes(options["consistency"]))
         throw new CtlError(`unknown consistency flag "${options["consistency"]}"`, BAD_FEATURE);
       return RangeRequest.create({
-        ...rangeOf(args, options, "get"),
+        ...parseKeyRange(args, options, "get"),
         limit: Number(options["limit"]),
         revision: Number(options["rev"]),
         sortOrder: RangeRequest_SortOrder[(order || (options["sortBy"] ? "ASCEND" : "NONE")) as "NONE"],
@@ -102,7 +106,7 @@ export const keyCommands = {
       return {
         key: Buffer.from(key),
         value: Buffer.from(value),
-        lease: leaseOf(options["lease"]),
+        lease: parseLease(options["lease"]),
         prevKv: options["prevKv"] === true,
         ignoreValue: options["ignoreValue"] === true,
         ignoreLease: options["ignoreLease"] === true,
@@ -118,7 +122,7 @@ export const keyCommands = {
         .option("--from-key", "delete keys that are greater than or equal to the given key using byte compare")
         .option("--prev-kv", "return deleted key-value pairs"),
     request: (args: readonly string[], options: OptionValues): DeleteRangeRequest => ({
-      ...rangeOf(args, options, "del"),
+      ...parseKeyRange(args, options, "del"),
       prevKv: options["prevKv"] === true,
     }),
     text: ({ deleted, prevKvs }: DeleteRangeResponse) => Buffer.concat([Buffer.from(`${deleted}\n`), pairs(prevKvs)]),

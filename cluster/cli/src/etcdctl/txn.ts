@@ -1,7 +1,7 @@
 import { Compare, Compare_CompareResult, Compare_CompareTarget, KVService, type RequestOp, type ResponseOp } from "@flotilla/rpc/etcd";
 import { Command } from "commander";
 import type { Add } from "./command.ts";
-import { keyCommands, leaseOf } from "./keys.ts";
+import { keyCommands, parseLease } from "./keys.ts";
 import { CtlError, json } from "./output.ts";
 
 const BAD_INPUT = 3;
@@ -39,7 +39,7 @@ export function comparison(line: string): Compare {
     case "value":
       return of("VALUE", { $case: "value", value: Buffer.from(value) });
     case "lease":
-      return of("LEASE", { $case: "lease", value: leaseOf(value) });
+      return of("LEASE", { $case: "lease", value: parseLease(value) });
     default:
       throw new CtlError(`malformed comparison: ${line} (unknown target "${target}")`, BAD_INPUT);
   }

@@ -2,7 +2,7 @@ import { WatchRequest, WatchService } from "@flotilla/rpc/etcd";
 import { type Event, Event_EventType } from "@flotilla/rpc/etcd/kv";
 import type { Command } from "commander";
 import type { Add } from "./command.ts";
-import { rangeOf } from "./keys.ts";
+import { parseKeyRange } from "./keys.ts";
 import { CtlError, json, pairs } from "./output.ts";
 
 const INTERRUPTED = 5;
@@ -12,7 +12,7 @@ export function addWatchCommand(program: Command, add: Add): void {
   add(program, "watch <key> [range_end]", "Watches events stream on keys or prefixes", async (session, args, options) => {
     const { client, print, printErr, format, interruption } = session;
     const request = {
-      ...rangeOf(args, options, "watch"),
+      ...parseKeyRange(args, options, "watch"),
       startRevision: Number(options["rev"]),
       prevKv: options["prevKv"] === true,
     };

@@ -11,7 +11,7 @@ import { dirname, join, relative } from "node:path";
 import { BUILD, type Clock, errorMessage, GIT_VERSION } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
-import { ownershipOf } from "@flotilla/process/owned-directory.ts";
+import { readOwnership } from "@flotilla/process/owned-directory.ts";
 import { exportedFiles, readTail, storedSecrets } from "./files.ts";
 import { apiState, daemonStatus } from "./live-state.ts";
 import { createRedactor, passwordsInUrls } from "./redact.ts";
@@ -27,7 +27,8 @@ export interface ExportDeps {
 }
 
 /** Whether there is anything to export. A failed `flotilla up` leaves only flotillad's log. */
-export const hasClusterFiles = (stateDir: string): boolean => existsSync(stateDir) && ownershipOf(stateDir, CLUSTER_DIRECTORY) === "owned";
+export const hasClusterFiles = (stateDir: string): boolean =>
+  existsSync(stateDir) && readOwnership(stateDir, CLUSTER_DIRECTORY) === "owned";
 
 /** Resolves to the number of files written to `dir`, a line for each unreadable source, and whether the Secrets' values were known. */
 export async function exportLogs(

@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import type { Clock, Random } from "@flotilla/base";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { Connection, Context, Environment, Files } from "@flotilla/kubectl";
-import { tlsOf } from "./tls.ts";
+import { loadTlsConfig } from "./tls.ts";
 import { openChannel } from "./web-socket.ts";
 
 export interface NodeSettings {
@@ -59,7 +59,7 @@ const FILES: Files = {
 
 /** Connects to the API server of a context. @param kubeconfig the path to which the context's file names are relative */
 export function connection(context: Context, kubeconfig: string): Connection {
-  const tls = tlsOf(context, dirname(kubeconfig));
+  const tls = loadTlsConfig(context, dirname(kubeconfig));
   const http = createNodeHttp(context.server, tls);
   return {
     ...http,

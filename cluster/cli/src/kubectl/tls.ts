@@ -4,7 +4,7 @@ import type { TlsConfig } from "@flotilla/client/kubeconfig.ts";
 import type { Context } from "@flotilla/kubectl";
 
 /** Loads the TLS settings of a context. Paths are relative to the kubeconfig's directory. */
-export function tlsOf({ cluster, user }: Context, dir: string): TlsConfig {
+export function loadTlsConfig({ cluster, user }: Context, dir: string): TlsConfig {
   const read = (entry: Context["cluster"], name: string): string | undefined => {
     const data = entry[`${name}-data`];
     const path = entry[name];

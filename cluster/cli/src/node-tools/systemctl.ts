@@ -1,7 +1,7 @@
 import { NodeServiceRequest_Action as Action, type NodeService, NodeService_State as State } from "@flotilla/rpc/node";
 import { Command } from "commander";
 import { Journal, shortLine } from "./journal.ts";
-import { descriptionOf, findUnit, type NodeToolDeps, unitFile, unitName, unitPath } from "./units.ts";
+import { findUnit, getDescription, type NodeToolDeps, unitFile, unitName, unitPath } from "./units.ts";
 
 /** systemctl's exit codes, most of which are from the Linux Standard Base. */
 const EXIT = { ok: 0, failed: 1, notActive: 3, unknownStatus: 4, notInstalled: 5 } as const;
@@ -34,7 +34,7 @@ function statusText(deps: NodeToolDeps, service: NodeService, lines: number): st
   const entries = new Journal(deps, [service]).read();
   const log = entries.slice(Math.max(0, entries.length - lines)).map((entry) => shortLine(entry, deps.hostname));
   return [
-    `${active === "inactive" ? "○" : "●"} ${unitName(service.name)} - ${descriptionOf(service)}\n`,
+    `${active === "inactive" ? "○" : "●"} ${unitName(service.name)} - ${getDescription(service)}\n`,
     `     Loaded: loaded (${unitPath(service)}; ${enablement(service)}; preset: enabled)\n`,
     `     Active: ${active} (${sub})${service.sinceMs > 0 ? since(service.sinceMs, deps.nowMs()) : ""}\n`,
     ...(service.pid > 0 ? [`   Main PID: ${service.pid} (${service.name})\n`] : []),
@@ -44,7 +44,7 @@ function statusText(deps: NodeToolDeps, service: NodeService, lines: number): st
 
 function unitTable(services: readonly NodeService[]): string {
   const header = ["UNIT", "LOAD", "ACTIVE", "SUB", "DESCRIPTION"];
-  const rows = services.map((each) => [unitName(each.name), "loaded", stateOf(each).active, stateOf(each).sub, descriptionOf(each)]);
+  const rows = services.map((each) => [unitName(each.name), "loaded", stateOf(each).active, stateOf(each).sub, getDescription(each)]);
   const width = (column: number) => Math.max(...[header, ...rows].map((row) => row[column]?.length ?? 0));
   const lines = [header, ...rows].map((row) => `  ${row.map((cell, column) => cell.padEnd(width(column))).join(" ")}`.trimEnd());
   return `${lines.join("\n")}\n\n${rows.length} loaded units listed.\n`;

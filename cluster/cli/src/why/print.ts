@@ -1,5 +1,5 @@
 import { humanDuration } from "@flotilla/api";
-import { type Evidence, type Explanation, type Language, refOf, type Severity } from "@flotilla/explain";
+import { type Evidence, type Explanation, formatRef, type Language, type Severity } from "@flotilla/explain";
 
 const MARKS: Record<Severity, string> = { problem: "✗", waiting: "…", fact: "·" };
 
@@ -49,7 +49,7 @@ export function explanationText(explanations: readonly Explanation[], options: P
     if (object !== about) {
       const { namespace } = object.metadata;
       lines.push(
-        `${about ? "\n" : ""}${refOf(object).replace(/^componentstate\//, "")}${namespace ? messages.inNamespace(namespace) : ""}`,
+        `${about ? "\n" : ""}${formatRef(object).replace(/^componentstate\//, "")}${namespace ? messages.inNamespace(namespace) : ""}`,
       );
       about = object;
     }

@@ -1,8 +1,8 @@
-import { type Explanation, refOf } from "@flotilla/explain";
+import { type Explanation, formatRef } from "@flotilla/explain";
 
 /** The output of `flotilla why -o json`, which the dashboard also shows. */
 export const toJson = ({ about, severity, text, evidence, similarCount, next }: Explanation) => ({
-  object: refOf(about),
+  object: formatRef(about),
   namespace: about.metadata.namespace,
   severity,
   text,

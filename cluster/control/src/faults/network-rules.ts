@@ -3,7 +3,7 @@ import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 import type { Effect } from "./injected.ts";
 
 /** Each fault has its own nftables table, so that faults can be added and removed independently. */
-export const tableOf = (id: string): string => `flotilla-fault-${id}`;
+export const getTableName = (id: string): string => `flotilla-fault-${id}`;
 
 /** One match each for destination and source ports; none if the flow covers all ports. */
 export const portMatches = ({ toPorts, fromPorts }: Pick<Flow, "toPorts" | "fromPorts">): string[] => [

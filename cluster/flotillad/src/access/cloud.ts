@@ -6,8 +6,8 @@ import {
   CLOUD_PORTS,
   type ClusterSpec,
   componentEnv,
-  gatewayOf,
-  hostAddressOf,
+  getGateway,
+  getHostAddress,
   type Install,
   loadBalancerRanges,
   nodeCommand,
@@ -41,7 +41,7 @@ export function createCloud(
         return [
           ...driver.enterGateway(),
           ...nodeCommand(install, "cloud"),
-          `--address=${gatewayOf(network, "IPv4")}`,
+          `--address=${getGateway(network, "IPv4")}`,
           `--port=${CLOUD_PORTS.api}`,
           `--autoscaler-port=${CLOUD_PORTS.autoscaler}`,
           `--data-dir=${layout.cloud}`,
@@ -53,7 +53,7 @@ export function createCloud(
           `--zones=${cloud!.zones.join(",")}`,
           `--node-groups=${cloud!.nodeGroups.join(",")}`,
           `--load-balancer-addresses=${loadBalancerRanges(network)}`,
-          `--visible-clients=${hostAddressOf(network, "IPv4")}/32,${hostAddressOf(network, "IPv6")}/128`,
+          `--visible-clients=${getHostAddress(network, "IPv4")}/32,${getHostAddress(network, "IPv6")}/128`,
         ];
       },
       env: componentEnv(install),

@@ -7,7 +7,7 @@ import type { ApiClient } from "@flotilla/client";
  * @param port the port's name, or "" if it is unnamed
  * @param hostname selects the endpoint with this hostname, such as "db-0" of a StatefulSet
  */
-export async function endpointsOf(
+export async function findEndpoints(
   client: ApiClient,
   { namespace, name, port, hostname }: { namespace: string; name: string; port: string; hostname?: string },
   signal?: AbortSignal,

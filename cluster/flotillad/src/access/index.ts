@@ -1,6 +1,6 @@
 /** Access to the cluster network from the host. All of it goes through the relay: start with `relay.ts`. */
 export { cloudToken, createCloud } from "./cloud.ts";
-export { endpointsOf } from "./endpoints.ts";
+export { findEndpoints } from "./endpoints.ts";
 export { getInside } from "./get-inside.ts";
 export { choosePort, type HeldPort, listeningDescriptor } from "./host-port.ts";
 export { publishLoadBalancers } from "./load-balancer/publish.ts";

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { type Clock, joinHostPort, type Logger, type Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, componentEnv, controlPlanesOf, type Install, isIPv6Only, nodeCommand } from "@flotilla/cluster-spec";
+import { type ClusterSpec, componentEnv, type Install, isIPv6Only, listControlPlanes, nodeCommand } from "@flotilla/cluster-spec";
 import { type InheritedDescriptor, Supervised } from "@flotilla/supervisor";
-import { type Driver, mirrorOf } from "../nodes/index.ts";
+import { type Driver, getMirrorAddress } from "../nodes/index.ts";
 
 /**
  * Creates the relay's process, which load balances the API servers and forwards connections from the host into the cluster network.
@@ -27,14 +27,14 @@ export function createRelay(
         ...nodeCommand(install, "relay"),
         "--listen-fd=3",
         ...(coversLoadBalancer() ? [] : [`--listen=${joinHostPort(spec().loadBalancer, 6443)}`]),
-        `--backends=${controlPlanesOf(spec())
+        `--backends=${listControlPlanes(spec())
           .map(({ address }) => `${address}:6443`)
           .join(",")}`,
         `--forward-socket=${layout.forwardSocket}`,
         `--dns-listen=${joinHostPort(spec().loadBalancer, 53)}`,
         `--dns-socket=${layout.dnsSocket}`,
         ...(spec().runtime === "containerd"
-          ? [`--registry-listen=${mirrorOf(spec().network)}`, `--registry-socket=${layout.mirrorSocket}`]
+          ? [`--registry-listen=${getMirrorAddress(spec().network)}`, `--registry-socket=${layout.mirrorSocket}`]
           : []),
         `--services-socket=${layout.servicesSocket}`,
       ],

@@ -2,7 +2,7 @@ import { Services } from "@flotilla/api";
 import { type Clock, joinHostPort } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ServicePort } from "../config/index.ts";
-import { endpointsOf } from "./endpoints.ts";
+import { findEndpoints } from "./endpoints.ts";
 
 /** How long addresses are cached. A recreated Service gets a new cluster IP. */
 const CACHE_TTL_MS = 1000;
@@ -37,6 +37,6 @@ export class ServiceTargets {
     const { spec } = await this.client().get(Services, name, { namespace });
     if (spec?.clusterIP && spec.clusterIP !== "None") return [joinHostPort(spec.clusterIP, port)];
     const portName = spec?.ports?.find((each) => each.port === port)?.name ?? "";
-    return endpointsOf(this.client(), { namespace, name, port: portName });
+    return findEndpoints(this.client(), { namespace, name, port: portName });
   }
 }

@@ -1,5 +1,5 @@
 import { joinHostPort } from "@flotilla/base";
-import { type ClusterSpec, controlPlanesOf, nodeAddress } from "@flotilla/cluster-spec";
+import { type ClusterSpec, listControlPlanes, nodeAddress } from "@flotilla/cluster-spec";
 import { HOLLOW_NODES_USER } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type ClusterCas, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
 
@@ -11,5 +11,5 @@ export const hollowKubeconfig = (spec: ClusterSpec, cas: ClusterCas, env: IssueE
     caCert: cas.ca.cert,
     user: "hollow-nodes",
     credentials: issueAdmin(cas, env, HOLLOW_NODES_USER),
-    grpcServers: controlPlanesOf(spec).map((node) => joinHostPort(nodeAddress(spec, node), 6444)),
+    grpcServers: listControlPlanes(spec).map((node) => joinHostPort(nodeAddress(spec, node), 6444)),
   });

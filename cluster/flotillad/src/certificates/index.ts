@@ -2,4 +2,4 @@
 export { adminKubeconfig, contextName } from "./admin-kubeconfig.ts";
 export { type EtcdCredentials, etcdCredentials, loadCas } from "./ca.ts";
 export { hollowKubeconfig } from "./hollow-kubeconfig.ts";
-export { credentialFiles, namesOf, writeNodeCredentials } from "./node-files.ts";
+export { credentialFiles, listCertificateNames, writeNodeCredentials } from "./node-files.ts";

@@ -2,7 +2,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import type { NodeLayout } from "@flotilla/cluster-spec";
-import { addressesOf, apiServiceAddress, type ClusterSpec, controlPlanesOf, type NodeSpec, nodeAddress } from "@flotilla/cluster-spec";
+import {
+  apiServiceAddress,
+  type ClusterSpec,
+  getNodeAddresses,
+  listControlPlanes,
+  type NodeSpec,
+  nodeAddress,
+} from "@flotilla/cluster-spec";
 import {
   type ClusterCas,
   type ControlPlaneNames,
@@ -53,7 +60,7 @@ export function writeNodeCredentials(input: NodeCredentialsInput): void {
     return;
   }
   replaceFile(pki("ca.crt"), cas.ca.cert);
-  const kubelet = issueKubelet(cas, { name: node.name, addresses: addressesOf(input.spec.network, node.address) }, env);
+  const kubelet = issueKubelet(cas, { name: node.name, addresses: getNodeAddresses(input.spec.network, node.address) }, env);
   writePair(join(layout.kubelet, "pki/kubelet"), kubelet.serving);
   writePair(join(layout.kubelet, "pki/kubelet-client"), kubelet.client);
   const proxy = user(input, "system:kube-proxy");
@@ -68,7 +75,7 @@ export function writeNodeCredentials(input: NodeCredentialsInput): void {
 function writeControlPlane(input: NodeCredentialsInput): void {
   const { node, layout, cas, env } = input;
   const pki = (name: string) => join(layout.pki, name);
-  const certs = issueControlPlane(cas, namesOf(input.spec, node), env);
+  const certs = issueControlPlane(cas, listCertificateNames(input.spec, node), env);
   replaceFile(pki("ca.key"), cas.ca.key, SECRET_MODE);
   replaceFile(pki("etcd/ca.crt"), cas.etcdCa.cert);
   replaceFile(pki("etcd/ca.key"), cas.etcdCa.key, SECRET_MODE);
@@ -89,8 +96,8 @@ function writeControlPlane(input: NodeCredentialsInput): void {
 }
 
 /** Returns the subject alternative names for a control plane node's serving certificates. */
-export function namesOf(spec: ClusterSpec, { name, address }: NodeSpec): ControlPlaneNames {
-  const others = addressesOf(spec.network, address).filter((other) => other !== address);
+export function listCertificateNames(spec: ClusterSpec, { name, address }: NodeSpec): ControlPlaneNames {
+  const others = getNodeAddresses(spec.network, address).filter((other) => other !== address);
   return { node: name, address, extra: [...others, apiServiceAddress(spec), spec.loadBalancer] };
 }
 
@@ -127,7 +134,7 @@ function writeConf(input: NodeCredentialsInput, name: string, userName: string, 
  * load.
  */
 function grpcServers(spec: ClusterSpec, node: NodeSpec): string[] {
-  const all = controlPlanesOf(spec);
+  const all = listControlPlanes(spec);
   const localIndex = all.findIndex((each) => each.name === node.name);
   const first = localIndex >= 0 ? localIndex : Number(node.address.split(".")[3]) % all.length;
   return [...all.slice(first), ...all.slice(0, first)].map((m) => joinHostPort(nodeAddress(spec, m), 6444));

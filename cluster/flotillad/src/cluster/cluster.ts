@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { joinHostPort, retry, withTimeout } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, controlPlanesOf, describeSpec, hostAddressOf, nodeAddress, nodesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, describeSpec, getHostAddress, listControlPlanes, listNodes, nodeAddress } from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
@@ -121,7 +121,7 @@ export class Cluster {
     const { forwardSocket } = layout;
     this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
     this.hostServices = new HostServices(layout, deps);
-    for (const { name } of nodesOf(this.spec)) this.addHandle(name);
+    for (const { name } of listNodes(this.spec)) this.addHandle(name);
   }
 
   get spec(): ClusterSpec {
@@ -198,12 +198,13 @@ export class Cluster {
   async launch(steps: Steps, restore: readonly string[]): Promise<void> {
     const { clock, random, driver, uplink, log } = this.deps;
     // Child processes create the node networks and start the agents while this process issues the certificates.
-    const hosts = driver.ensure(nodesOf(this.spec), this.spec.network).then(() => this.startAgents());
+    const hosts = driver.ensure(listNodes(this.spec), this.spec.network).then(() => this.startAgents());
     const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
       await Promise.all([this.provisioner.prepareAll(), this.spec.nodeStorage?.kind === "disk" && hosts]);
       await this.reserveApiPort();
-      for (const { name } of nodesOf(this.spec)) for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
+      for (const { name } of listNodes(this.spec))
+        for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
       adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), { nowMs: clock.now(), random });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
@@ -222,7 +223,7 @@ export class Cluster {
       for (const message of [...missing, ...driver.limits()]) steps.info(message);
     });
     await this.connectEtcd();
-    await this.hostServices.open(this.spec, this.apiClient(), hostAddressOf(this.spec.network));
+    await this.hostServices.open(this.spec, this.apiClient(), getHostAddress(this.spec.network));
     await this.forwards.restore(this.state.forwards);
   }
 
@@ -230,7 +231,7 @@ export class Cluster {
   async provision(): Promise<void> {
     const { driver } = this.deps;
     mkdirSync(this.layout.logs, { recursive: true });
-    await driver.ensure(nodesOf(this.spec), this.spec.network);
+    await driver.ensure(listNodes(this.spec), this.spec.network);
     if (driver.kind !== "containers") return this.startAgents();
     await Promise.all(this.all().map((node) => node.agent.waitUntilPresent(CONTAINER_WAIT_MS).then(() => node.configure())));
   }
@@ -257,15 +258,15 @@ export class Cluster {
   private async connectEtcd(): Promise<void> {
     const access = etcdCredentials(this.provisioner.cas(), this.deps.clock, this.deps.random);
     this.etcdLeader.close();
-    await this.etcdLeader.open(controlPlanesOf(this.spec), this.layout.run, this.layout.forwardSocket, access);
+    await this.etcdLeader.open(listControlPlanes(this.spec), this.layout.run, this.layout.forwardSocket, access);
   }
 
   /** Traffic that moved to a node before its kube-proxy has rules would be lost. Gives up after a while, since there may be none. */
   private async waitForProxy(name: string): Promise<void> {
     const { clock } = this.deps;
-    const node = nodesOf(this.spec).find((each) => each.name === name);
+    const node = listNodes(this.spec).find((each) => each.name === name);
     const isRouteIntact = this.gateway !== undefined && this.gateway !== name && !this.state.down.includes(this.gateway);
-    if (!node || !isRouteIntact || nodesOf(this.spec).find((each) => !this.state.down.includes(each.name))?.name !== name) return;
+    if (!node || !isRouteIntact || listNodes(this.spec).find((each) => !this.state.down.includes(each.name))?.name !== name) return;
 
     const target = joinHostPort(nodeAddress(this.spec, node), PROXY_HEALTH_PORT);
     const check = () => withTimeout(clock, 1000, (signal) => getInside(this.layout.forwardSocket, target, "/livez", signal));
@@ -276,7 +277,7 @@ export class Cluster {
 
   /** Routes external traffic through the first node that isn't down. */
   private async updateRoutes(): Promise<void> {
-    const gateway = nodesOf(this.spec).find(({ name }) => !this.state.down.includes(name));
+    const gateway = listNodes(this.spec).find(({ name }) => !this.state.down.includes(name));
     this.gateway = gateway?.name;
     if (gateway) await this.deps.driver.routeThrough(gateway, this.spec.network);
   }
@@ -387,8 +388,8 @@ export class Cluster {
     const before = this.spec;
     this.state.spec = spec;
     this.hollow.specChanged(before);
-    for (const name of this.nodes.keys()) if (!nodesOf(spec).some((node) => node.name === name)) this.dropHandle(name);
-    for (const { name } of nodesOf(spec)) if (!this.nodes.has(name)) this.addHandle(name);
+    for (const name of this.nodes.keys()) if (!listNodes(spec).some((node) => node.name === name)) this.dropHandle(name);
+    for (const { name } of listNodes(spec)) if (!this.nodes.has(name)) this.addHandle(name);
     this.save();
   }
 

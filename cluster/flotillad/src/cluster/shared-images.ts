@@ -2,7 +2,7 @@ import { chmodSync, existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { claimDirectory, type DirectoryKind, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
+import { claimDirectory, type DirectoryKind, readOwnership, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
 import type { Docker } from "@flotilla/supervisor";
 
 /**
@@ -19,7 +19,7 @@ const IMAGE_STORE: DirectoryKind = {
 
 /** Creates the image store for a new cluster, unless another has done so. @throws ForeignDirectoryError */
 export function claimSharedImages(layout: Layout): void {
-  const isNew = ownershipOf(layout.imageStore, IMAGE_STORE) === "unused";
+  const isNew = readOwnership(layout.imageStore, IMAGE_STORE) === "unused";
   claimDirectory(layout.imageStore, IMAGE_STORE);
   // Layers may have setuid binaries.
   if (isNew) chmodSync(layout.imageStore, 0o700);
@@ -34,7 +34,7 @@ export async function removeSharedImages(layout: Layout, log: Logger, docker?: D
   const others = readdirSync(home).filter((name) => join(home, name) !== layout.state && existsSync(join(home, name, "cluster.json")));
   if (others.length > 0) return;
   try {
-    if (ownershipOf(layout.imageStore, IMAGE_STORE) === "owned") await removeOwnedDirectory(layout.imageStore, IMAGE_STORE);
+    if (readOwnership(layout.imageStore, IMAGE_STORE) === "owned") await removeOwnedDirectory(layout.imageStore, IMAGE_STORE);
   } catch (error) {
     log.warn("could not remove the image store", { error });
   }

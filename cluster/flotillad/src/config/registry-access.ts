@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { hasErrorCode } from "@flotilla/base";
-import { allRangesOf, DNS_DOMAIN, type Network } from "@flotilla/cluster-spec";
-import { type Dial, dialDirectly, type Proxies, proxiesOf } from "@flotilla/oci";
+import { DNS_DOMAIN, listAllRanges, type Network } from "@flotilla/cluster-spec";
+import { type Dial, dialDirectly, type Proxies, readProxies } from "@flotilla/oci";
 import { replaceFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
@@ -34,7 +34,7 @@ export function dialRegistries({ proxies, isInContainer }: RegistryAccess): Dial
 
 /** Adds the cluster's CIDRs and DNS domains to NO_PROXY, since a proxy can't reach them. */
 export function withClusterNoProxy(network: Network, proxies: Proxies): Proxies {
-  const clusterHosts = [...allRangesOf(network), ".svc", `.${DNS_DOMAIN}`];
+  const clusterHosts = [...listAllRanges(network), ".svc", `.${DNS_DOMAIN}`];
   return { ...proxies, no: [...(proxies.no ? [proxies.no] : []), ...clusterHosts].join(",") };
 }
 
@@ -44,7 +44,7 @@ export function withClusterNoProxy(network: Network, proxies: Proxies): Proxies 
  * process's arguments.
  */
 export function persistProxies(file: string, env: Readonly<Record<string, string | undefined>>): Proxies {
-  const fromEnv = proxiesOf(env);
+  const fromEnv = readProxies(env);
   try {
     if (env["HTTPS_PROXY"] === undefined) return readOptionalJson<Proxies>(file) ?? fromEnv;
     mkdirSync(dirname(file), { recursive: true });

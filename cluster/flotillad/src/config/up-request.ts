@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import {
+  applyCloudDefaults,
   type ChangeRequest,
   type ClusterSpec,
   COMPONENT_NAMES,
@@ -9,21 +10,20 @@ import {
   changeHostPorts,
   changeResources,
   chooseNetwork,
-  cloudOf,
   componentCommand,
   componentEnv,
-  controlPlanesOf,
   defaultNodes,
   type FlagCheck,
   type FlagValues,
   flagProblem,
-  gatewayOf,
-  hostPathOf,
+  getGateway,
+  getHostPath,
   type Install,
   inSubnet,
   isWithin,
   type Layout,
-  nodesOf,
+  listControlPlanes,
+  listNodes,
   parseClusterFile,
   parseNodePorts,
   parseRegistryOption,
@@ -56,7 +56,7 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
     etcdBinary: config.etcdBinary || file?.etcdBinary,
     grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
     tracing: requestedTracing(config.tracing, file),
-    cloud: config.cloudZones.length > 0 ? cloudOf({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
+    cloud: config.cloudZones.length > 0 ? applyCloudDefaults({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
     ...(config.federation ? { federation: true } : {}),
     nodeResources: config.nodeResources,
     flags: config.flags.map(({ component, name, value, remove }) => {
@@ -107,7 +107,7 @@ export function initialSpec(
     ...(requested.tracing && requested.tracing !== "off" && { tracing: requested.tracing }),
     ...(requested.cloud ? { cloud: requested.cloud } : {}),
     ...(requested.federation ? { federation: true } : {}),
-    loadBalancer: gatewayOf(network),
+    loadBalancer: getGateway(network),
     dockerEndpoint: config.dockerEndpoint,
     network,
     flags: changeFlags(file?.flags ?? {}, requested.flags),
@@ -126,12 +126,12 @@ const countsOf = ({ controlPlanes, workers, federation }: ChangeRequest): [numbe
  */
 export async function checkFlags(spec: ClusterSpec, install: Install, layout: Layout, before?: ClusterSpec): Promise<void> {
   const check = componentCheck(install, spec, layout);
-  const nodeFlags = nodesOf(spec).flatMap(({ name, kubeletFlags }) =>
+  const nodeFlags = listNodes(spec).flatMap(({ name, kubeletFlags }) =>
     kubeletFlags ? [{ where: `kubelet of ${name}`, component: "kubelet" as const, flags: kubeletFlags }] : [],
   );
   const all = COMPONENT_NAMES.map((component) => ({ where: component as string, component, flags: spec.flags[component] ?? {} }));
   const known = before
-    ? Object.values(before.flags).concat(nodesOf(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])))
+    ? Object.values(before.flags).concat(listNodes(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])))
     : [];
   const changed = [...all, ...nodeFlags].filter(({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)));
   await Promise.all(
@@ -145,12 +145,12 @@ export async function checkFlags(spec: ClusterSpec, install: Install, layout: La
 /** Runs the component with these flags and --help, which makes it parse and validate them and then exit. */
 function componentCheck(install: Install, spec: ClusterSpec, layout: Layout): FlagCheck {
   // Components open the files that flags name. Here they run on the host, so they get the host's paths of a control plane node's files.
-  const [node] = controlPlanesOf(spec);
+  const [node] = listControlPlanes(spec);
   const mounts = Object.entries(node?.mounts ?? {}).sort(([a], [b]) => b.length - a.length);
   const onHost = (value: string) => {
     const [path, hostPath] = mounts.find(([mount]) => isWithin(value, mount)) ?? [];
     if (path && hostPath) return hostPath + value.slice(path.length);
-    return node ? hostPathOf(layout.node(node.name), value) : value;
+    return node ? getHostPath(layout.node(node.name), value) : value;
   };
   return async (component: ComponentName, flags: FlagValues) => {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${component === "kubelet" ? value : onHost(value)}`);

@@ -1,11 +1,11 @@
 import type { Clock, Random } from "@flotilla/base";
-import { controlPlanesOf } from "@flotilla/cluster-spec";
+import { listControlPlanes } from "@flotilla/cluster-spec";
 import type { EtcdAccessReply } from "@flotilla/rpc/control";
 import { etcdCredentials, loadCas } from "../certificates/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 
 /** Returns etcd's client endpoints and credentials. */
 export function etcdAccess({ spec, layout }: Cluster, { clock, random }: { clock: Clock; random: Random }): EtcdAccessReply {
-  const members = controlPlanesOf(spec).map(({ name, address }) => ({ node: name, address: `${address}:2379` }));
+  const members = listControlPlanes(spec).map(({ name, address }) => ({ node: name, address: `${address}:2379` }));
   return { members, ...etcdCredentials(loadCas(layout, { nowMs: clock.now(), random }), clock, random) };
 }

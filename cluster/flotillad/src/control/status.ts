@@ -1,6 +1,6 @@
 import { Events, isConditionTrue, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import { activeShortcuts, addressesOf, controlPlanesOf, nodeAddress, workersOf } from "@flotilla/cluster-spec";
+import { activeShortcuts, getNodeAddresses, listControlPlanes, listWorkers, nodeAddress } from "@flotilla/cluster-spec";
 import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
 import type { CloudNode, StatusReply } from "@flotilla/rpc/control";
@@ -30,7 +30,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     .sort((a, b) => rank(a.component) - rank(b.component));
   const { spec } = cluster;
   return {
-    config: configOf(cluster),
+    config: describeConfig(cluster),
     state: cluster.state.desired,
     server: `https://127.0.0.1:${spec.apiPort}`,
     nodes: [
@@ -53,15 +53,15 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
 export const cloudInstances = (cluster: Cluster): CloudNode[] =>
   cluster.all().map(({ name, state, context }) => {
     const { role, address, labels = {} } = context.node;
-    return { name, role, addresses: addressesOf(cluster.spec.network, address), state, labels };
+    return { name, role, addresses: getNodeAddresses(cluster.spec.network, address), state, labels };
   });
 
-export function configOf(cluster: Cluster): StatusReply["config"] {
+export function describeConfig(cluster: Cluster): StatusReply["config"] {
   const { spec } = cluster;
   const etcdBinary = spec.etcd?.binary ?? "";
   const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint, grpcTransport = "builtin" } = spec;
-  const controlPlanes = controlPlanesOf(spec).length;
-  const workers = workersOf(spec).length;
+  const controlPlanes = listControlPlanes(spec).length;
+  const workers = listWorkers(spec).length;
   const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );

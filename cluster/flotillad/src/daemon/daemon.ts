@@ -5,7 +5,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import {
   type ChangeRequest,
   type ClusterSpec,
-  controlPlanesOf,
+  listControlPlanes,
   planChange,
   SpecError,
   validateSpec,
@@ -518,7 +518,7 @@ export class Daemon {
   /** Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove. */
   private async change(cluster: Cluster, requested: ChangeRequest, waitTimeoutMs: number, steps: Steps): Promise<string[]> {
     const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
-    const edited = controlPlanesOf(cluster.spec).flatMap(({ name }) => {
+    const edited = listControlPlanes(cluster.spec).flatMap(({ name }) => {
       const paths = this.layout.node(name);
       return flagged.flatMap((component) =>
         manifestWriter(paths).isEdited(`${component}.yaml`) ? [join(paths.manifests, `${component}.yaml`)] : [],

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { type TestContext, test } from "node:test";
-import { allRangesOf, chooseNetwork } from "@flotilla/cluster-spec";
+import { chooseNetwork, listAllRanges } from "@flotilla/cluster-spec";
 import { RangeClaims } from "./range-claims.ts";
 
 function chooseConcurrently(t: TestContext, options: Parameters<typeof chooseNetwork>[0]) {
@@ -17,7 +17,7 @@ function chooseConcurrently(t: TestContext, options: Parameters<typeof chooseNet
 
 for (const ipFamily of ["ipv4", "dual", "ipv6"] as const) {
   test(`clusters that are created at the same time get different CIDRs (${ipFamily})`, async (t) => {
-    const ranges = (await chooseConcurrently(t, { ipFamily })).flatMap(allRangesOf);
+    const ranges = (await chooseConcurrently(t, { ipFamily })).flatMap(listAllRanges);
     assert.deepEqual(ranges, [...new Set(ranges)]);
   });
 }

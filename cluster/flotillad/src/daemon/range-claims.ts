@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Server } from "node:net";
-import { allRangesOf, type Network } from "@flotilla/cluster-spec";
+import { listAllRanges, type Network } from "@flotilla/cluster-spec";
 import { tryLock } from "./singleton-lock.ts";
 
 /**
@@ -24,7 +24,7 @@ export class RangeClaims {
     const avoid: string[] = [];
     for (;;) {
       const planned = await plan(avoid);
-      const ranges = allRangesOf(planned.spec.network).filter((range) => !avoid.includes(range));
+      const ranges = listAllRanges(planned.spec.network).filter((range) => !avoid.includes(range));
       const claimed = await Promise.all(ranges.map((range) => this.claim(range)));
       if (claimed.every(Boolean)) return planned;
       avoid.push(...ranges.filter((_, index) => !claimed[index]));

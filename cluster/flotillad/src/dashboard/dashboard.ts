@@ -2,18 +2,18 @@ import { existsSync } from "node:fs";
 import type { Install, Layout } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import {
-  assetsOf,
   type DashboardContent,
   type DashboardDeps,
   type DashboardOptions,
   DashboardServer,
   follow,
+  getAssetsDirectory,
   openTerminal,
   sharedRoutes,
   takeCensus,
 } from "@flotilla/dashboard-server";
 import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
-import { lockFileOf } from "@flotilla/drills/lock.ts";
+import { getLockFile } from "@flotilla/drills/lock.ts";
 import type { Census, LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
 import { Actor } from "./actor.ts";
 import { COLLECTORS } from "./collectors/index.ts";
@@ -28,7 +28,7 @@ export class Dashboard {
 
   constructor(layout: Layout, daemon: DashboardDaemon, install: Install, deps: DashboardDeps, options: DashboardOptions = {}) {
     const { clock } = deps;
-    const isLocked = () => existsSync(lockFileOf(layout.state));
+    const isLocked = () => existsSync(getLockFile(layout.state));
     this.dashboardServer = new DashboardServer(layout.state, { ...deps, isLocked }, options);
     const { observer } = this.dashboardServer;
     const { live, recording } = observer;
@@ -47,7 +47,7 @@ export class Dashboard {
       return ["flotilla", "ssh", node];
     };
     this.content = {
-      assets: assetsOf(install),
+      assets: getAssetsDirectory(install),
       routes: {
         ...sharedRoutes({ clock, layout, install, observer, backend, cluster: () => daemon.cluster().spec.name }),
         ...logHandlers(daemon, live),

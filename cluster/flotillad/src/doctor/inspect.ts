@@ -5,7 +5,7 @@ import { createServer, isIPv6 } from "node:net";
 import { freemem, networkInterfaces, release } from "node:os";
 import { dirname, join } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
-import { allRangesOf, type ClusterSpec, gatewayOf, type Layout, type Network } from "@flotilla/cluster-spec";
+import { type ClusterSpec, getGateway, type Layout, listAllRanges, type Network } from "@flotilla/cluster-spec";
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
@@ -59,8 +59,8 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
 
 /** Under Docker Compose, this network namespace is the cluster's gateway. Returns the ranges in which it then has addresses and routes. */
 function ownRanges(network: Network): string[] {
-  const isGateway = networkInterfaces()["lo"]?.some(({ address }) => address === gatewayOf(network, "IPv4"));
-  return isGateway ? allRangesOf(network) : [];
+  const isGateway = networkInterfaces()["lo"]?.some(({ address }) => address === getGateway(network, "IPv4"));
+  return isGateway ? listAllRanges(network) : [];
 }
 
 const read = (file: string): string | undefined => unlessErrorCode(["ENOENT", "EACCES", "EPERM"], () => readFileSync(file, "utf8").trim());

@@ -1,11 +1,11 @@
 /** Checks of what the cluster shares with the rest of the host: addresses, ports, memory and disk. */
-import { controlPlanesOf, rangesOf } from "@flotilla/cluster-spec";
+import { getRanges, listControlPlanes } from "@flotilla/cluster-spec";
 import { overlapsAny } from "../egress/index.ts";
 import type { HostFacts, PortFacts } from "./facts.ts";
 import { error, ok, skipped, type Verdict, warning } from "./report.ts";
 
 export function subnets({ spec: { network }, routes }: HostFacts): Verdict {
-  const ranges = [network.nodeSubnet, ...rangesOf(network, "IPv4")];
+  const ranges = [network.nodeSubnet, ...getRanges(network, "IPv4")];
   const clashes = ranges.flatMap((range) => {
     const route = routes.find((other) => overlapsAny(range, [other]));
     return route ? [`${range} overlaps the host's route to ${route}`] : [];
@@ -46,7 +46,7 @@ const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} MB`;
 
 export function memory({ availableMemoryBytes, spec, isRunning, kernel }: HostFacts): Verdict {
   const available = `${megabytes(availableMemoryBytes)} available`;
-  const controlPlanes = controlPlanesOf(spec).length;
+  const controlPlanes = listControlPlanes(spec).length;
   const nodesBytes = controlPlanes * IDLE_BYTES.controlPlane + (spec.nodes.length - controlPlanes) * IDLE_BYTES.worker;
   const neededBytes = IDLE_BYTES.cluster + (isRunning ? 0 : nodesBytes);
   if (availableMemoryBytes >= neededBytes) return ok(available);

@@ -1,4 +1,4 @@
-import { familyOf } from "@flotilla/base";
+import { getIpFamily } from "@flotilla/base";
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 
 /** The input of one IP family's rules: the host side of the cluster's veth pair, and the CIDRs behind it. */
@@ -9,7 +9,7 @@ export interface FirewallScope {
   podSubnet?: string;
 }
 
-const isIPv6 = ({ nodeSubnet }: FirewallScope): boolean => familyOf(nodeSubnet) === "IPv6";
+const isIPv6 = ({ nodeSubnet }: FirewallScope): boolean => getIpFamily(nodeSubnet) === "IPv6";
 const sourcesOf = ({ nodeSubnet, podSubnet }: Omit<FirewallScope, "name">): string[] => [nodeSubnet, ...(podSubnet ? [podSubnet] : [])];
 
 const tableOf = (link: FirewallScope): string => `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;

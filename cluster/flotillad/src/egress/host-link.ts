@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterLast, type Logger, shellQuote, unlessErrorCode } from "@flotilla/base";
-import { familiesOf, gatewayOf, hostAddressOf, ipv6NodeSubnet, type Network, rangesOf } from "@flotilla/cluster-spec";
+import { getFamilies, getGateway, getHostAddress, getRanges, ipv6NodeSubnet, type Network } from "@flotilla/cluster-spec";
 import { FORWARDING, LINK_PREFIX, needsForwarding } from "@flotilla/forwarding/ip-forwarding.ts";
 import { run } from "@flotilla/process/command.ts";
 import { closeFirewall, type FirewallScope, openFirewall } from "./firewall.ts";
@@ -39,10 +39,10 @@ export class HostLink implements Uplink {
   }
 
   async open(network: Network): Promise<string[]> {
-    const gateway = gatewayOf(network, "IPv4");
-    const host = hostAddressOf(network, "IPv4");
+    const gateway = getGateway(network, "IPv4");
+    const host = getHostAddress(network, "IPv4");
     const taken = await routedRanges(this.name);
-    const ranges = rangesOf(network, "IPv4");
+    const ranges = getRanges(network, "IPv4");
     // The host keeps its own routes to these. The doctor reports them.
     const blocked = ranges.filter((range) => overlapsAny(range, taken));
     const routes = [network.nodeSubnet, ...ranges.filter((range) => !blocked.includes(range))];
@@ -64,7 +64,7 @@ ${inside} sh -c 'echo 1 > ${FORWARDING}'
 ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.name} onlink src ${host} metric ${METRIC}`).join("\n")}`,
     });
     const changes = [`network interface ${this.name}`, `routes to ${routes.join(", ")}`];
-    const ipv6 = familiesOf(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
+    const ipv6 = getFamilies(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
     const messages: string[] = [];
     try {
       await run(["sh", "-eu"], { stdin: openFirewall({ name: this.name, nodeSubnet: network.nodeSubnet }) });
@@ -82,9 +82,9 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
    * We don't enable that, because the host would stop accepting router advertisements. Returns a warning on failure.
    */
   private async openIPv6(network: Network): Promise<string | undefined> {
-    const gateway = gatewayOf(network, "IPv6");
-    const host = hostAddressOf(network, "IPv6");
-    const ranges = [ipv6NodeSubnet(network.nodeSubnet), ...rangesOf(network, "IPv6")];
+    const gateway = getGateway(network, "IPv6");
+    const host = getHostAddress(network, "IPv6");
+    const ranges = [ipv6NodeSubnet(network.nodeSubnet), ...getRanges(network, "IPv6")];
     // Routers need link-local addresses (fe80::) for neighbor discovery, and this link doesn't generate any.
     const script = `
 ip -6 -batch - <<'END'
@@ -116,13 +116,13 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
 
   /** IPv6 pod traffic isn't masqueraded on the node. */
   private linkIPv6(network: Network): FirewallScope {
-    const [podSubnet] = rangesOf(network, "IPv6");
+    const [podSubnet] = getRanges(network, "IPv6");
     return { name: this.name, nodeSubnet: ipv6NodeSubnet(network.nodeSubnet), podSubnet: podSubnet! };
   }
 
   async close(network: Network): Promise<void> {
     const links: FirewallScope[] = [{ name: this.name, nodeSubnet: network.nodeSubnet }];
-    if (familiesOf(network).includes("IPv6")) links.push(this.linkIPv6(network));
+    if (getFamilies(network).includes("IPv6")) links.push(this.linkIPv6(network));
     for (const link of links) {
       await run(["sh", "-eu"], { stdin: closeFirewall(link) }).catch((error) => this.log.warn("could not clean the firewall", { error }));
     }

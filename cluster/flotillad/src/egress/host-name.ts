@@ -1,4 +1,4 @@
-import { familyOf } from "@flotilla/base";
+import { getIpFamily } from "@flotilla/base";
 import { HOST_NAME } from "@flotilla/cluster-spec";
 import { AUTHORITATIVE_ANSWER, decode, encode } from "dns-packet";
 
@@ -13,7 +13,7 @@ export function answerHostName(query: Buffer, address: string): Buffer | undefin
     const { id, flags = 0, questions = [] } = decode(query);
     const [first] = questions;
     if (questions.length !== 1 || first?.name.toLowerCase() !== HOST_NAME) return undefined;
-    const type = familyOf(address) === "IPv6" ? "AAAA" : "A";
+    const type = getIpFamily(address) === "IPv6" ? "AAAA" : "A";
     const answers = first.type === type ? [{ type, name: first.name, ttl: TTL_SECONDS, data: address } as const] : [];
     return encode({ type: "response", id, flags: flags | AUTHORITATIVE_ANSWER, questions, answers });
   } catch {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { rangesOf } from "./host-routes.ts";
+import { getRanges } from "./host-routes.ts";
 
 test("every route reserves its CIDR, except default routes, including those of VPNs", () => {
   const routes = [
@@ -13,5 +13,5 @@ test("every route reserves its CIDR, except default routes, including those of V
     { type: "unreachable", dst: "172.20.0.0/16" },
     { dst: "172.30.0.0/24", dev: "flt-0a1b2c3d" },
   ];
-  assert.deepEqual(rangesOf(routes, "flt-0a1b2c3d"), ["10.0.0.0/8", "192.168.1.7/32", "172.20.0.0/16"]);
+  assert.deepEqual(getRanges(routes, "flt-0a1b2c3d"), ["10.0.0.0/8", "192.168.1.7/32", "172.20.0.0/16"]);
 });

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { familyOf, parseCidr, rangesOverlap, unlessErrorCode } from "@flotilla/base";
-import { allRangesOf } from "@flotilla/cluster-spec";
+import { getIpFamily, parseCidr, rangesOverlap, unlessErrorCode } from "@flotilla/base";
+import { listAllRanges } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
 import { readState } from "../config/index.ts";
 import { hostNameServers } from "./host-dns.ts";
@@ -19,12 +19,12 @@ interface Route {
 export async function routedRanges(except?: string): Promise<string[]> {
   // Without iproute2 no routes are known. The commands that need it report that it is missing.
   const text = await run(["ip", "-4", "-json", "route", "show", "table", "all"]).catch(() => "[]");
-  const nameServers = hostNameServers().filter((address) => familyOf(address) === "IPv4");
-  return [...rangesOf(JSON.parse(text || "[]"), except), ...nameServers.map((address) => `${address}/32`)];
+  const nameServers = hostNameServers().filter((address) => getIpFamily(address) === "IPv4");
+  return [...getRanges(JSON.parse(text || "[]"), except), ...nameServers.map((address) => `${address}/32`)];
 }
 
 /** Omits default routes and routes through the device `except`. */
-export function rangesOf(routes: readonly Route[], except?: string): string[] {
+export function getRanges(routes: readonly Route[], except?: string): string[] {
   return routes
     .filter(({ dev, type }) => (!dev || dev !== except) && type !== "multicast" && type !== "broadcast")
     .map(({ dst }) => (dst.includes("/") ? dst : `${dst}/32`))
@@ -36,7 +36,7 @@ export function clusterRanges(home: string): string[] {
   return (unlessErrorCode(["ENOENT"], () => readdirSync(home)) ?? []).flatMap((name) => {
     try {
       const network = readState(join(home, name, "cluster.json"))?.spec.network;
-      return network ? allRangesOf(network) : [];
+      return network ? listAllRanges(network) : [];
     } catch {
       return []; // an unreadable file belongs to a cluster that is being created or deleted
     }

@@ -2,7 +2,7 @@ import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
-import { hostAddressOf, isIPv6Only, type Network } from "@flotilla/cluster-spec";
+import { getHostAddress, isIPv6Only, type Network } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
 import { Supervised } from "@flotilla/supervisor";
 import { type Driver, findBinary, natScript } from "../nodes/index.ts";
@@ -79,7 +79,7 @@ export class UserModeNetwork implements Uplink {
     const found = Object.keys(NETWORK_STACKS).find((name) => findBinary(name, this.env.PATH));
     if (!found || tunError()) return []; // the doctor reports both
     this.binary = found;
-    const host = hostAddressOf(network, "IPv4");
+    const host = getHostAddress(network, "IPv4");
     const toHost = { nft: `ip daddr ${host} dnat to ${LINK.host}`, iptables: `-d ${host} -j DNAT --to-destination ${LINK.host}` };
     const rules = natScript([
       { chain: "prerouting", ...toHost },

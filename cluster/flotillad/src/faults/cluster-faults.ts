@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { componentEnv, controlPlanesOf, type Install, nodeCommand } from "@flotilla/cluster-spec";
+import { componentEnv, type Install, listControlPlanes, nodeCommand } from "@flotilla/cluster-spec";
 import { FaultLeases, type FaultLeasesDeps, pinTarget, type SavedFault } from "@flotilla/control";
 import { createGatewayFault, FaultAgent, LocalFaults } from "@flotilla/node-agent";
 import { replaceVolatileFile } from "@flotilla/process";
@@ -45,7 +45,7 @@ export function clusterFaults(
   const file = join(layout.run, "faults.json");
   const orphans = readOptionalJson<SavedFault[]>(file) ?? [];
   const openMember = (port: "peer" | "client") => (name: string) => {
-    const node = controlPlanesOf(cluster().spec).find((node) => node.name === name)!;
+    const node = listControlPlanes(cluster().spec).find((node) => node.name === name)!;
     const cas = loadCas(layout, { nowMs: clock.now(), random });
     return openMemberChannel(layout, node, port, etcdCredentials(cas, clock, random), clock);
   };

@@ -3,14 +3,14 @@ import { dirname, join } from "node:path";
 import { connect } from "node:tls";
 import { type Clock, errorMessage, type Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, controlPlanesOf, type NodeSpec } from "@flotilla/cluster-spec";
+import { type ClusterSpec, listControlPlanes, type NodeSpec } from "@flotilla/cluster-spec";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { issueControlPlane, type KeyPair } from "@flotilla/pki";
 import { replaceFile, syncDirectory } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/control";
-import { loadCas, namesOf } from "../certificates/index.ts";
+import { listCertificateNames, loadCas } from "../certificates/index.ts";
 
 /** Certificates are valid for a year, so one issued this long ago has expired. */
 const AGE_MS = 400 * 86_400_000;
@@ -38,7 +38,7 @@ export class ExpiredCertificate implements InjectedFault {
 
   /** @throws UsageError if the component has no such certificate */
   constructor(layout: Layout, spec: ClusterSpec, { node, component }: CertificateFault, deps: { clock: Clock; random: Random }) {
-    const found = controlPlanesOf(spec).find(({ name }) => name === node);
+    const found = listControlPlanes(spec).find(({ name }) => name === node);
     const server = SERVERS[component];
     if (!found) throw new UsageError(`"${node}" is not a control plane node`);
     if (!server) throw new UsageError(`the certificate of "${component}" can't expire; that of ${Object.keys(SERVERS).join(" and ")} can`);
@@ -53,7 +53,7 @@ export class ExpiredCertificate implements InjectedFault {
     if (this.paths().every((path) => existsSync(path + BACKUP_SUFFIX))) return;
     const { clock, random } = this.deps;
     const env = { nowMs: clock.now() - AGE_MS, random };
-    const certificates = issueControlPlane(loadCas(this.layout, env), namesOf(this.spec, this.node), env);
+    const certificates = issueControlPlane(loadCas(this.layout, env), listCertificateNames(this.spec, this.node), env);
     const pairs: Record<string, KeyPair> = {
       apiserver: certificates.apiserver,
       "etcd/server": certificates.etcdServer,

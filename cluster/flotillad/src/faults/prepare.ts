@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { controlPlanesOf, HOST_NAME, hostAddressOf, type NodeSpec } from "@flotilla/cluster-spec";
+import { getHostAddress, HOST_NAME, listControlPlanes, type NodeSpec } from "@flotilla/cluster-spec";
 import type { InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type AgentCluster, onNode, prepareNodeFault } from "@flotilla/control/nodes.ts";
@@ -13,7 +13,7 @@ import { EtcdMemberFault } from "./etcd-fault.ts";
 import { ExpiredCertificate } from "./expired-certificate.ts";
 import { bothParts, splitFault } from "./hollow-faults.ts";
 import { NodePowerFault } from "./power-fault.ts";
-import { revisionsOf } from "./revisions.ts";
+import { readRevisions } from "./revisions.ts";
 import { SimultaneousPowerFault } from "./simultaneous-power-fault.ts";
 import { StaleReads } from "./stale-reads.ts";
 
@@ -21,7 +21,7 @@ const ETCD_PORT = 2379;
 
 /** Resolves the targets of a fault. @throws UsageError if there are none */
 export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string, fault: Fault): Promise<InjectedFault> {
-  const controlPlanes = controlPlanesOf(cluster.spec).map(({ name }) => name);
+  const controlPlanes = listControlPlanes(cluster.spec).map(({ name }) => name);
   const { hollow, real } = splitFault(cluster.hollow, controlPlanes, id, fault);
   if (!real) return hollow!;
   const onRealNodes = await prepareRealFault(cluster, deps, id, real);
@@ -42,10 +42,10 @@ async function prepareRealFault(cluster: Cluster, deps: FaultDeps, id: string, f
       return exclusively(new SimultaneousPowerFault(cluster, nodes, powerFailureLimit(cluster.spec)), exclusive);
     }
     case "staleReads": {
-      const node = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.node);
+      const node = listControlPlanes(cluster.spec).find(({ name }) => name === kind.value.node);
       if (!node) throw new UsageError(`no API server runs on "${kind.value.node}"; use a control plane node`);
       const watchStall = await onNode(preparation, node.name, { $case: "etcdWatch", value: etcdWatchTask(cluster, node) });
-      return exclusively(new StaleReads(watchStall, revisionsOf(node, deps)), [`the watch of kube-apiserver@${node.name}`]);
+      return exclusively(new StaleReads(watchStall, readRevisions(node, deps)), [`the watch of kube-apiserver@${node.name}`]);
     }
     case "etcd":
       return etcdFault(cluster, deps, id, kind.value);
@@ -65,14 +65,14 @@ const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster
   nodes: () => cluster.all(),
   findTarget: (text) => findTarget(cluster, clock, text),
   api: () => cluster.apiClient(),
-  gateway: { faults: gateway, names: { [HOST_NAME]: hostAddressOf(cluster.spec.network) } },
+  gateway: { faults: gateway, names: { [HOST_NAME]: getHostAddress(cluster.spec.network) } },
 });
 
 const exclusively = (injected: InjectedFault, exclusive: readonly string[]): InjectedFault => Object.assign(injected, { exclusive });
 
 async function etcdFault(cluster: Cluster, deps: FaultDeps, id: string, { node, faults }: EtcdFault): Promise<InjectedFault> {
   const { clock, etcdPeer } = deps;
-  const members = controlPlanesOf(cluster.spec).map(({ name }) => name);
+  const members = listControlPlanes(cluster.spec).map(({ name }) => name);
   if (!members.includes(node)) throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
   if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
   const { etcd } = cluster.spec;
@@ -96,6 +96,6 @@ function etcdWatchTask({ spec, layout }: Cluster, node: NodeSpec): EtcdWatchTask
   return {
     client: pair(node.name, "apiserver-etcd-client"),
     ca: file(node.name, "etcd/ca.crt"),
-    members: controlPlanesOf(spec).map(({ name, address }) => ({ address, port: ETCD_PORT, server: pair(name, "etcd/server") })),
+    members: listControlPlanes(spec).map(({ name, address }) => ({ address, port: ETCD_PORT, server: pair(name, "etcd/server") })),
   };
 }

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 1000;
 const FROM_CACHE = "/api/v1/namespaces?resourceVersion=0&fieldSelector=metadata.name%3Ddefault";
 
 /** Reads the current revision from a node's etcd member and from its API server. */
-export function revisionsOf({ name, address }: NodeSpec, { layout, etcdClient }: Pick<FaultDeps, "layout" | "etcdClient">): Revisions {
+export function readRevisions({ name, address }: NodeSpec, { layout, etcdClient }: Pick<FaultDeps, "layout" | "etcdClient">): Revisions {
   return {
     async stored() {
       const request = RangeRequest.create({ key: Buffer.from("/"), countOnly: true });

@@ -1,20 +1,20 @@
 import { dirname, join } from "node:path";
 import { getuid } from "node:process";
 import {
-  addressesOf,
   type ClusterSpec,
   componentEnv,
   DNS_DOMAIN,
   dnsAddress,
   failoverArgs,
+  getInstallDirs,
+  getNodeAddresses,
+  getResources,
   type Install,
-  installDirsOf,
   isIPv6Only,
   type Layout,
   type NodeLayout,
   type NodeSpec,
   nodeCommand,
-  resourcesOf,
   tracingArgs,
   withFlags,
 } from "@flotilla/cluster-spec";
@@ -49,11 +49,11 @@ export interface NodeContext {
 }
 
 /** Returns what a node sees of the file system. NixOS has its binaries in /run, so those directories of PATH stay visible. */
-export function viewOf({ spec, node, layout, install }: NodeContext): NodeView {
+export function getNodeView({ spec, node, layout, install }: NodeContext): NodeView {
   const binDirs = [...install.path.split(":").filter((dir) => dir.startsWith("/run/")), ...(spec.etcd ? [dirname(spec.etcd.binary)] : [])];
   return {
     paths: layout.node(node.name),
-    required: [layout.state, ...installDirsOf(install), ...binDirs],
+    required: [layout.state, ...getInstallDirs(install), ...binDirs],
     usesDocker: spec.runtime === "docker",
   };
 }
@@ -123,7 +123,7 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
  * a threshold of 10 % would immediately evict all pods. The pressure transition period is 30 seconds instead of upstream's five minutes.
  */
 const evictionFlags = ({ spec, node }: NodeContext): string[] => [
-  `--eviction-hard=memory.available<100Mi,${resourcesOf(spec, node).disk ? "nodefs.available<10%,nodefs.inodesFree<5%" : "nodefs.available<50Mi"}`,
+  `--eviction-hard=memory.available<100Mi,${getResources(spec, node).disk ? "nodefs.available<10%,nodefs.inodesFree<5%" : "nodefs.available<50Mi"}`,
   "--eviction-pressure-transition-period=30s",
 ];
 /** The kubelet only garbage collects containerd's images. Docker's images belong to the user, and the process runtime collects its own. */
@@ -174,12 +174,12 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
   const taints = node.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
   const labels = [`${role}=`, ...Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`)];
   // The kubelet and the runtimes see the host's paths, as the Docker daemon does. The kubelet translates those that users write.
-  const allMounts = { ...hostPathMappings(viewOf(context)), ...node.mounts };
+  const allMounts = { ...hostPathMappings(getNodeView(context)), ...node.mounts };
   const mounts = Object.entries(allMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
   return [
     `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
     `--hostname-override=${node.name}`,
-    `--node-ip=${addressesOf(spec.network, node.address).join(",")}`,
+    `--node-ip=${getNodeAddresses(spec.network, node.address).join(",")}`,
     ...(isIPv6Only(spec.network) ? ["--address=::"] : []),
     `--root-dir=${paths.kubelet}`,
     ...runtimeEndpoints(context, paths),

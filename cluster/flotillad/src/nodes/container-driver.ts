@@ -2,8 +2,8 @@ import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Clock, type Logger, shellQuote } from "@flotilla/base";
 import {
-  gatewayOf,
-  hostAddressOf,
+  getGateway,
+  getHostAddress,
   isWithin,
   KUBERNETES_DIRECTORIES,
   type Layout,
@@ -42,7 +42,7 @@ export class ContainerDriver implements Driver {
     const { routedNode } = this;
     return this.link.configure({
       // This container is also what pods know as the host.
-      addresses: [gatewayOf(network, "IPv4"), hostAddressOf(network, "IPv4")].flatMap((address) => hostCidrs(network, address)),
+      addresses: [getGateway(network, "IPv4"), getHostAddress(network, "IPv4")].flatMap((address) => hostCidrs(network, address)),
       commands: (device) => [...localAddressCommands(network, device), ...(routedNode ? routesThrough(routedNode, network, device) : [])],
     });
   }

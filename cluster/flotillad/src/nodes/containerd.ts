@@ -2,12 +2,12 @@ import { accessSync, constants, mkdirSync, readdirSync, readFileSync, rmdirSync,
 import { dirname, join } from "node:path";
 import { joinHostPort, type Random, shellQuote, unlessErrorCode } from "@flotilla/base";
 import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
-import { gatewayOf, type Install, type Network, nodeCommand } from "@flotilla/cluster-spec";
+import { getGateway, type Install, type Network, nodeCommand } from "@flotilla/cluster-spec";
 import { MIRROR_TOKEN_HEADER } from "@flotilla/oci";
 import { lowestOomScoreAdj, replaceFile } from "@flotilla/process";
 
 /** The address of the registry mirror (`serveMirror`) in the node network. */
-export const mirrorOf = (network: Network): string => joinHostPort(gatewayOf(network), 5000);
+export const getMirrorAddress = (network: Network): string => joinHostPort(getGateway(network), 5000);
 /** The pause image. Only our mirror serves it. */
 export const PAUSE = { repository: "flotilla.dev/pause", tag: "0.1.0" };
 
@@ -60,7 +60,7 @@ export function writeContainerdFiles(layout: NodeLayout, install: Install, cniBi
   };
   write(paths.config, config(paths, findBinary("runc", install.path) ?? "runc"));
   const header = `${MIRROR_TOKEN_HEADER} = "${mirrorToken}"`;
-  write(join(paths.registries, "_default/hosts.toml"), `server = "http://${mirrorOf(network)}"\n\n[header]\n${header}\n\n[host]\n`);
+  write(join(paths.registries, "_default/hosts.toml"), `server = "http://${getMirrorAddress(network)}"\n\n[header]\n${header}\n\n[host]\n`);
   const plugin = { type: "flotilla", capabilities: { portMappings: true }, confDir: layout.cniConf, binDirs: cniBinDir.split(":") };
   write(join(paths.cniConf, "flotilla.conflist"), JSON.stringify({ cniVersion: "1.0.0", name: "flotilla", plugins: [plugin] }));
   const quoted = nodeCommand(install, "cni").map(shellQuote);

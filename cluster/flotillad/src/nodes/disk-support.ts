@@ -4,7 +4,7 @@ import type { Logger } from "@flotilla/base";
 import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
 import { createLoopDeviceFiles } from "@flotilla/linux/loop-device.ts";
 import { CommandError } from "@flotilla/process/command.ts";
-import { namespaceOf } from "@flotilla/process/proc.ts";
+import { readNamespaceId } from "@flotilla/process/proc.ts";
 import { allPids, inspect, NodeDisk, seesDirectory } from "@flotilla/supervisor";
 import type { Driver } from "./driver.ts";
 
@@ -51,7 +51,7 @@ function dockerSeesMounts(endpoint: string): boolean {
   const socket = endpoint.replace(/^unix:\/\//, "");
   const daemons = allPids().filter((pid) => inspect(() => readFileSync(`/proc/${pid}/comm`, "utf8")) === "dockerd\n");
   const candidates = daemons.filter((pid) => seesDirectory(pid, socket, socket));
-  return candidates.length > 0 && candidates.every((pid) => namespaceOf(pid, "mnt") === namespaceOf("self", "mnt"));
+  return candidates.length > 0 && candidates.every((pid) => readNamespaceId(pid, "mnt") === readNamespaceId("self", "mnt"));
 }
 
 async function mountProblem(layout: Layout, log: Logger): Promise<string | undefined> {

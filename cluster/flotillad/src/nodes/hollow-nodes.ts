@@ -1,6 +1,6 @@
-import { type HollowNodeSpec, hollowNodesOf } from "@flotilla/api/hollow.ts";
+import { type HollowNodeSpec, listHollowNodes } from "@flotilla/api/hollow.ts";
 import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
-import { type ClusterSpec, hollowCountOf, nodeLeaseDurationSeconds } from "@flotilla/cluster-spec";
+import { type ClusterSpec, getHollowCount, nodeLeaseDurationSeconds } from "@flotilla/cluster-spec";
 import { type ClusterState, type DownCause, findDownByUser, recordDown } from "../config/index.ts";
 import { HOLLOW_COMPONENT, type HollowProcess } from "./hollow-process.ts";
 
@@ -41,7 +41,7 @@ export class HollowNodes {
   /** The process that has the latest state. */
   private syncedPid: number | undefined;
   private readonly nodesOf = cached(
-    (spec: ClusterSpec) => new Map(spec.hollowPools?.flatMap(hollowNodesOf).map((node) => [node.name, node])),
+    (spec: ClusterSpec) => new Map(spec.hollowPools?.flatMap(listHollowNodes).map((node) => [node.name, node])),
   );
   private readonly setOf = cached((names: readonly string[]) => new Set(names));
 
@@ -75,7 +75,7 @@ export class HollowNodes {
   /** Runs the nodes of the current spec. It doesn't wait until they are Ready. Idempotent. */
   async start(): Promise<void> {
     const { clock, log, process } = this.deps;
-    if (hollowCountOf(this.state.spec) === 0) return this.stop();
+    if (getHollowCount(this.state.spec) === 0) return this.stop();
     await process.start(this.state.spec);
     this.restartCheck ??= clock.setInterval(() => {
       if (process.pid === this.syncedPid || this.requests.pending > 0) return;

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
-import { type ClusterSpec, componentEnv, gatewayOf, type Install, type Layout, nodeCommand } from "@flotilla/cluster-spec";
+import { type ClusterSpec, componentEnv, getGateway, type Install, type Layout, nodeCommand } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { Channel, isUnsent, type UnaryMethod } from "@flotilla/rpc";
@@ -82,7 +82,7 @@ export function createHollowProcess(
       // Otherwise connections to the pods of hollow nodes would leave the cluster, and hang.
       const routes = (spec.hollowPools ?? []).map(({ podSubnet }) => `route replace unreachable ${podSubnet}`);
       await run([...driver.enterGateway(), "ip", "-batch", "-"], { stdin: routes.join("\n") });
-      address = gatewayOf(spec.network);
+      address = getGateway(spec.network);
       supervised.start();
     },
     // Hollow nodes have nothing to save.

@@ -1,7 +1,7 @@
 /** Node provisioning. Start with `provisioner.ts`. */
-export { clusterLabels, type NodeContext, nodeContainerLabels, viewOf } from "./components.ts";
+export { clusterLabels, getNodeView, type NodeContext, nodeContainerLabels } from "./components.ts";
 export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
-export { containerdPaths, ensureMirrorToken, findBinary, mirrorOf, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
+export { containerdPaths, ensureMirrorToken, findBinary, getMirrorAddress, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
 export { currentContainerId } from "./current-container.ts";
 export { limitDisksToHost } from "./disk-space.ts";
 export { chooseNodeStorage, freeSpaceBytes, powerFailureLimit } from "./disk-support.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { hostPathOf, type NodeLayout } from "@flotilla/cluster-spec";
+import { getHostPath, type NodeLayout } from "@flotilla/cluster-spec";
 import { stringify } from "yaml";
 
 export const KUBELET_CONFIG = "config.yaml";
@@ -10,7 +10,7 @@ type ToFields = (value: string, paths: NodeLayout) => object;
 /** The kubelet translates the paths in its configuration, so the file can have kubeadm's. */
 function nodePath(hostPath: string, paths: NodeLayout): string {
   const path = hostPath.slice(paths.root.length);
-  return hostPathOf(paths, path) === hostPath ? path : hostPath;
+  return getHostPath(paths, path) === hostPath ? path : hostPath;
 }
 
 /** The flags that kubeadm sets in the KubeletConfiguration, where users expect to edit them. */

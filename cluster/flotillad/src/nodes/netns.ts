@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Logger, shellQuote } from "@flotilla/base";
-import { familiesOf, gatewayOf, hostAddressOf, ipv6Of, localAddressCommands, type Network, type NodeSpec } from "@flotilla/cluster-spec";
+import { getFamilies, getGateway, getHostAddress, localAddressCommands, type Network, type NodeSpec, toIpv6 } from "@flotilla/cluster-spec";
 import { type Link, ProcessNamespaces } from "@flotilla/node-agent";
 import { run } from "@flotilla/process/command.ts";
 import { mountPoints } from "@flotilla/process/mount-table.ts";
@@ -170,7 +170,7 @@ export class NetnsDriver implements Driver {
     const outer = shellQuote(this.file("outer", "net"));
     const marker = shellQuote(this.file("outer", "making"));
     const inside = `nsenter --net=${outer}`;
-    const hasIPv6 = familiesOf(network).includes("IPv6");
+    const hasIPv6 = getFamilies(network).includes("IPv6");
     return [
       `: > ${marker}`,
       `: > ${outer}`,
@@ -178,8 +178,8 @@ export class NetnsDriver implements Driver {
       `${inside} ip -batch - <<'END'`,
       "link set lo up",
       `link add nodes address ${BRIDGE.macAddress} type bridge stp_state 0 forward_delay 0`,
-      `address add ${gatewayOf(network, "IPv4")}/${PREFIX_LENGTH} dev nodes`,
-      ...(hasIPv6 ? [`address add ${gatewayOf(network, "IPv6")}/64 dev nodes nodad`] : []),
+      `address add ${getGateway(network, "IPv4")}/${PREFIX_LENGTH} dev nodes`,
+      ...(hasIPv6 ? [`address add ${getGateway(network, "IPv6")}/64 dev nodes nodad`] : []),
       "link set nodes up",
       ...localAddressCommands(network, "nodes"),
       "END",
@@ -193,7 +193,7 @@ export class NetnsDriver implements Driver {
     const uts = shellQuote(this.file(node.name, "uts"));
     const marker = shellQuote(this.file(node.name, "making"));
     const veth = `m-${node.name}`;
-    const hasIPv6 = familiesOf(network).includes("IPv6");
+    const hasIPv6 = getFamilies(network).includes("IPv6");
     return [
       `: > ${marker}`,
       `: > ${net}`,
@@ -209,13 +209,13 @@ export class NetnsDriver implements Driver {
       "link set lo up",
       `address add ${node.address}/${PREFIX_LENGTH} dev eth0`,
       "link set eth0 up",
-      `route add default via ${gatewayOf(network, "IPv4")}`,
-      `route add ${hostAddressOf(network, "IPv4")} via ${gatewayOf(network, "IPv4")}`,
+      `route add default via ${getGateway(network, "IPv4")}`,
+      `route add ${getHostAddress(network, "IPv4")} via ${getGateway(network, "IPv4")}`,
       ...(hasIPv6
         ? [
-            `address add ${ipv6Of(node.address)}/64 dev eth0 nodad`,
-            `route add ::/0 via ${gatewayOf(network, "IPv6")}`,
-            `route add ${hostAddressOf(network, "IPv6")} via ${gatewayOf(network, "IPv6")}`,
+            `address add ${toIpv6(node.address)}/64 dev eth0 nodad`,
+            `route add ::/0 via ${getGateway(network, "IPv6")}`,
+            `route add ${getHostAddress(network, "IPv6")} via ${getGateway(network, "IPv6")}`,
           ]
         : []),
       "END",

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { quantityValue } from "@flotilla/api";
 import { parseDuration } from "@flotilla/base";
-import { componentEnv, nodeCommand, nodeDirs, resourcesOf, STAGING } from "@flotilla/cluster-spec";
+import { componentEnv, getResources, nodeCommand, nodeDirs, STAGING } from "@flotilla/cluster-spec";
 import type { NodeConfig } from "@flotilla/rpc/node";
-import { type NodeContext, nodeContainerLabels, nodeServices, viewOf } from "./components.ts";
+import { getNodeView, type NodeContext, nodeContainerLabels, nodeServices } from "./components.ts";
 import { defaultDiskBytes } from "./disk-support.ts";
 import { cgroupConfig } from "./resources.ts";
 import { shellEnvironment } from "./shell.ts";
@@ -13,7 +13,7 @@ export function nodeConfig(context: NodeContext): NodeConfig {
   const { spec, node, layout, install, driver } = context;
   const paths = layout.node(node.name);
   const { root, kubelet, cri, criSocket, podLogs } = paths;
-  const diskSize = resourcesOf(spec, node).disk;
+  const diskSize = getResources(spec, node).disk;
   const disk = () => ({ image: layout.nodeDisk(node.name), sizeBytes: diskSize ? quantityValue(diskSize) : defaultDiskBytes(layout) });
   return {
     name: node.name,
@@ -25,7 +25,7 @@ export function nodeConfig(context: NodeContext): NodeConfig {
     shutdownPeriodMs: Math.ceil(shutdownPeriodMs(context)),
     shell: shellEnvironment(context),
     faultAgent: { argv: nodeCommand(install, "fault-agent"), env: componentEnv(install) },
-    sandbox: driver.sandbox(node, spec.network, viewOf(context)),
+    sandbox: driver.sandbox(node, spec.network, getNodeView(context)),
   };
 }
 

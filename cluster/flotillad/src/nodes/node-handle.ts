@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { componentEnv, nodeCommand, resourcesOf } from "@flotilla/cluster-spec";
+import { componentEnv, getResources, nodeCommand } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type AgentNode, callAgent, type Presence } from "@flotilla/control/nodes.ts";
 import { Code, RpcError, type ServerStreamMethod, type UnaryMethod } from "@flotilla/rpc";
@@ -127,7 +127,7 @@ export class NodeHandle implements AgentNode {
   get kubeletSettings(): string {
     const { context } = this;
     const kubelet = nodeServices(context).find(({ name }) => name === "kubelet");
-    return JSON.stringify([kubelet, kubeletConfig(context), resourcesOf(context.spec, context.node)]);
+    return JSON.stringify([kubelet, kubeletConfig(context), getResources(context.spec, context.node)]);
   }
 
   /** Calls the agent. @throws UsageError if it refuses or can't be reached */

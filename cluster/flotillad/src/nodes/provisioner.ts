@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, type Install, installDirsOf, type NodeSpec, nodesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, getInstallDirs, type Install, listNodes, type NodeSpec } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
@@ -75,7 +75,7 @@ export class NodeProvisioner {
       spec,
       node: this.find(name),
       layout,
-      installDirs: installDirsOf(install),
+      installDirs: getInstallDirs(install),
       cas,
       env,
       kubeletConfig: kubeletConfig(context),
@@ -112,7 +112,7 @@ export class NodeProvisioner {
 
   /** Returns a node's spec. @throws Error that lists the nodes, if there is no such node */
   find(name: string): NodeSpec {
-    const all = nodesOf(this.spec());
+    const all = listNodes(this.spec());
     const found = all.find((node) => node.name === name);
     if (!found) throw new Error(`there is no node "${name}"; the cluster has ${all.map((node) => node.name).join(", ")}`);
     return found;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ClusterSpec, DEFAULT_NETWORK, defaultNodes, parseClusterFile, planChange, resourcesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, DEFAULT_NETWORK, defaultNodes, getResources, parseClusterFile, planChange } from "@flotilla/cluster-spec";
 import { powerFailureLimit } from "./disk-support.ts";
 import { checkResources, dockerResourceProblem } from "./resources.ts";
 
@@ -53,7 +53,7 @@ test("Docker only stands in the way of resources that were asked for", () => {
 });
 
 test("a node's own resources take precedence, CPU and memory can change, and its disk can't", () => {
-  const sizes = (spec: ClusterSpec) => spec.nodes.map((node) => resourcesOf(spec, node));
+  const sizes = (spec: ClusterSpec) => spec.nodes.map((node) => getResources(spec, node));
   const first = planChange(SPEC, { file: fileWith("{cpu: 0.5}"), nodeResources: { cpu: "2", memory: "1Gi" }, flags: [] });
   assert.deepEqual(first.refused, []);
   assert.deepEqual(sizes(first.spec), [

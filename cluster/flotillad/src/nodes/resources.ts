@@ -3,13 +3,13 @@ import { availableParallelism, totalmem } from "node:os";
 import { quantityMilliValue, quantityValue } from "@flotilla/api";
 import {
   type ClusterSpec,
+  getResources,
   type Layout,
   type NodeSpec,
   quantityProblem,
   RESOURCE_FLAGS,
   RESOURCE_NAMES,
   type ResourceName,
-  resourcesOf,
   SpecError,
 } from "@flotilla/cluster-spec";
 import type { CgroupConfig } from "@flotilla/rpc/node";
@@ -30,7 +30,7 @@ export const nodeCgroup = (layout: Layout, { name, role }: NodeSpec): string =>
 
 /** Returns a node's cgroup with its limits according to the spec. */
 export function cgroupConfig(layout: Layout, spec: ClusterSpec, node: NodeSpec): CgroupConfig {
-  const { cpu, memory } = resourcesOf(spec, node);
+  const { cpu, memory } = getResources(spec, node);
   const name = nodeCgroup(layout, node);
   return {
     name,
@@ -51,7 +51,7 @@ export function dockerCgroupProblem(driver: string): string | undefined {
 
 /** Returns why the Docker runtime can't enforce the resources of these nodes, or undefined if it can. */
 export function dockerResourceProblem(spec: ClusterSpec): string | undefined {
-  const limited = RESOURCE_NAMES.filter((name) => spec.nodes.some((node) => resourcesOf(spec, node)[name] !== undefined));
+  const limited = RESOURCE_NAMES.filter((name) => spec.nodes.some((node) => getResources(spec, node)[name] !== undefined));
   return limited.map((name) => dockerObstacle(spec, name)).find((problem) => problem !== undefined);
 }
 
@@ -79,7 +79,7 @@ export const thisHost = (layout: Layout): ResourceHost => ({
 export function checkResources(spec: ClusterSpec, host: ResourceHost): void {
   for (const node of spec.nodes) {
     for (const name of RESOURCE_NAMES) {
-      const amount = resourcesOf(spec, node)[name];
+      const amount = getResources(spec, node)[name];
       if (amount === undefined) continue;
       const problem = quantityProblem(name, amount, node.role) ?? enforcementProblem(spec, host, name, amount);
       const source = node.resources?.[name] === undefined ? RESOURCE_FLAGS[name] : `${node.name}: resources.${name}`;

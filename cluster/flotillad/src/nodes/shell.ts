@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort, shellQuote, unlessErrorCode } from "@flotilla/base";
-import { controlPlanesOf, NODE_PATHS, type NodeLayout } from "@flotilla/cluster-spec";
+import { listControlPlanes, NODE_PATHS, type NodeLayout } from "@flotilla/cluster-spec";
 import { bundleScript, etcdctlScript } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { NodeShellReply } from "@flotilla/rpc/control";
 import type { Command } from "@flotilla/rpc/node";
-import { type NodeContext, viewOf } from "./components.ts";
+import { getNodeView, type NodeContext } from "./components.ts";
 import { findBinary } from "./containerd.ts";
 import { SHELL_HOME, shellCommand, writeIfChanged, writeNodeView } from "./node-view.ts";
 
@@ -17,7 +17,7 @@ const toolsDirectory = ({ layout, node }: NodeContext): string => join(layout.no
 export function shellEnvironment(context: NodeContext): Command {
   const { node, layout, install } = context;
   return {
-    argv: shellCommand(viewOf(context), toolsDirectory(context), install.path.split(":")),
+    argv: shellCommand(getNodeView(context), toolsDirectory(context), install.path.split(":")),
     env: {
       HOME: layout.node(node.name).root + SHELL_HOME,
       NODE_NAME: node.name,
@@ -38,7 +38,7 @@ export function nodeShell(context: NodeContext): NodeShellReply {
   const { node, layout, driver } = context;
   // A full disk is a reason to open a shell, even without these tools.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => {
-    writeNodeView(viewOf(context)); // an earlier shell may have deleted its mount points
+    writeNodeView(getNodeView(context)); // an earlier shell may have deleted its mount points
     writeShellTools(context);
   });
   const variables = Object.entries(etcdctlEnv(context, layout.node(node.name))).map(([name, value]) => `${name}=${value}`);
@@ -47,7 +47,7 @@ export function nodeShell(context: NodeContext): NodeShellReply {
 
 /** The host's kubeconfig names a port on the host's loopback. A worker has no admin.conf, so it uses that of a control plane node. */
 function adminKubeconfig({ spec, node, layout }: NodeContext): string {
-  const [first = node] = controlPlanesOf(spec);
+  const [first = node] = listControlPlanes(spec);
   return join((node.role === "control-plane" ? NODE_PATHS : layout.node(first.name)).kubernetes, "admin.conf");
 }
 
@@ -86,7 +86,7 @@ function defaultUnlessGiven(variable: string, value: string): string {
 /** Returns the environment for etcdctl on a control plane node. The local member is the first endpoint. */
 function etcdctlEnv({ spec, node }: NodeContext, paths: NodeLayout): Record<string, string> {
   if (node.role !== "control-plane") return {};
-  const members = [node, ...controlPlanesOf(spec).filter(({ name }) => name !== node.name)];
+  const members = [node, ...listControlPlanes(spec).filter(({ name }) => name !== node.name)];
   const pki = (file: string) => join(paths.pki, "etcd", file);
   return {
     ETCDCTL_ENDPOINTS: members.map(({ address }) => `https://${address}:2379`).join(),

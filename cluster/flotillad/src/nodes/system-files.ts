@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { createHostAccessPolicy } from "@flotilla/cluster-spec/addons/index.ts";
-import { hostAccessPolicyFile, type NodeContext, viewOf } from "./components.ts";
+import { getNodeView, hostAccessPolicyFile, type NodeContext } from "./components.ts";
 import { containerdPaths } from "./containerd.ts";
 import { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
 import { linkIfMissing, writeIfChanged, writeNodeView } from "./node-view.ts";
@@ -16,7 +16,7 @@ export function writeSystemFiles(context: NodeContext): void {
   const paths = layout.node(node.name);
   const { root } = paths;
   const create = (path: string, text: string) => existsSync(root + path) || writeIfChanged(root + path, text);
-  writeNodeView(viewOf(context));
+  writeNodeView(getNodeView(context));
   if (spec.deniesHostAccess) {
     writeIfChanged(hostAccessPolicyFile(context), JSON.stringify(createHostAccessPolicy(spec, layout, context.install, node.name)));
   }

@@ -9,8 +9,8 @@ import { type TestContext, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
-import { proxiesOf } from "@flotilla/oci";
-import { digestOf } from "@flotilla/oci/testing/images.ts";
+import { readProxies } from "@flotilla/oci";
+import { computeDigest } from "@flotilla/oci/testing/images.ts";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { isAlive, signal } from "@flotilla/process/proc.ts";
 import { readRecord } from "@flotilla/supervisor";
@@ -39,11 +39,11 @@ function createRegistry(t: TestContext) {
 
 async function pushBlob(port: number): Promise<void> {
   const { headers } = await fetch(`http://127.0.0.1:${port}/v2/app/blobs/uploads/`, { method: "POST" });
-  const { status } = await fetch(`${headers.get("location")}&digest=${digestOf(BLOB)}`, { method: "PUT", body: BLOB });
+  const { status } = await fetch(`${headers.get("location")}&digest=${computeDigest(BLOB)}`, { method: "PUT", body: BLOB });
   assert.equal(status, 201);
 }
 
-const pullBlob = async (port: number) => (await fetch(`http://127.0.0.1:${port}/v2/app/blobs/${digestOf(BLOB)}`)).text();
+const pullBlob = async (port: number) => (await fetch(`http://127.0.0.1:${port}/v2/app/blobs/${computeDigest(BLOB)}`)).text();
 
 test("what was pushed survives a crash, turning the registry off, and a change of its port", { skip }, async (t) => {
   const { registry, findProcess } = createRegistry(t);
@@ -96,7 +96,7 @@ test("a missing binary is downloaded rather than installed, and a failure leaves
   const { layout } = createRegistry(t);
   const calls = join(layout.state, "calls");
   writeFileSync(join(layout.state, "apt-get"), `#!/bin/sh\necho "$1" >>${calls}; : >partial.deb; exit 100\n`, { mode: 0o755 });
-  const deps = { install: { ...install, path: layout.state }, registries: { dockerConfig: "", proxies: proxiesOf({}) } };
+  const deps = { install: { ...install, path: layout.state }, registries: { dockerConfig: "", proxies: readProxies({}) } };
   const steps = new Steps(systemClock, () => {});
 
   await assert.rejects(ensureRegistryBinary(layout, deps, { noInstall: true, steps }), /on the PATH/);

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { hostOf } from "@flotilla/cluster-spec/service-proxy/index.ts";
+import { normalizeHost } from "@flotilla/cluster-spec/service-proxy/index.ts";
 
 /**
  * Returns the host of the site whose script, form or frame initiated the request, or "" if it is hidden. Returns undefined if the user
@@ -12,5 +12,5 @@ export function initiatingSite({ method = "", headers }: Pick<IncomingMessage, "
   if (/^(GET|HEAD)$/.test(method) && !upgrade && !origin && mode === "navigate" && destination === "document") return undefined;
   const from = origin ?? referer;
   if (from === undefined) return headers["sec-fetch-site"] === "cross-site" ? "" : undefined;
-  return hostOf(/^\w+:\/\/([^/]+)/.exec(from)?.[1]); // local files and sandboxed frames have the origin "null"
+  return normalizeHost(/^\w+:\/\/([^/]+)/.exec(from)?.[1]); // local files and sandboxed frames have the origin "null"
 }

@@ -16,10 +16,10 @@ import {
   tcpPorts,
 } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
-import { endpointsOf } from "../access/index.ts";
+import { findEndpoints } from "../access/index.ts";
 import { ProxyError } from "./errors.ts";
 import { LookupCache } from "./lookup-cache.ts";
-import { findHostRoute, Gateways, type HostRoute, HttpRoutes, hostRoutesOf } from "./routes.ts";
+import { buildHostRoutes, findHostRoute, Gateways, type HostRoute, HttpRoutes } from "./routes.ts";
 
 /** A backend in the cluster. */
 export interface Backend {
@@ -117,7 +117,7 @@ export class Resolver {
           throw error;
         }
       };
-      return hostRoutesOf(...(await Promise.all([list(Ingresses), list(Gateways), list(HttpRoutes)])));
+      return buildHostRoutes(...(await Promise.all([list(Ingresses), list(Gateways), list(HttpRoutes)])));
     });
     return result.catch(noApi);
   }
@@ -211,7 +211,7 @@ export class Resolver {
     const { namespace = "", name = "" } = metadata;
     const selector = { namespace, name, port: port.name ?? "", ...(hostname && { hostname }) };
     return this.cache
-      .get(`endpoints ${Object.values(selector).join("/")}`, (signal) => endpointsOf(this.client(), selector, signal))
+      .get(`endpoints ${Object.values(selector).join("/")}`, (signal) => findEndpoints(this.client(), selector, signal))
       .catch(() => []); // on any API error, the client gets the page for a Service without ready pods
   }
 }

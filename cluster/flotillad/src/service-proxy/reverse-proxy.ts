@@ -2,7 +2,7 @@ import { type ClientRequest, type IncomingMessage, request, type ServerResponse 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { hostOf } from "@flotilla/cluster-spec/service-proxy/index.ts";
+import { normalizeHost } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 
 /** The backend closed the connection, or didn't respond with HTTP. */
@@ -75,9 +75,9 @@ export async function proxyUpgrade(incoming: IncomingMessage, client: Duplex, he
  * @param visited the request's Host header
  * @param known the hostname that the backend sees
  */
-export function rewriteLocation(location: string, visited = "", known = hostOf(visited)): string {
+export function rewriteLocation(location: string, visited = "", known = normalizeHost(visited)): string {
   const [, scheme, host, rest] = /^(https?:\/\/)([^/?#:]+)([/?#].*)?$/i.exec(location) ?? [];
-  if (!host || hostOf(host) !== known) return location;
+  if (!host || normalizeHost(host) !== known) return location;
   // An alias has no certificate, so clients stay on http.
-  return `${known === hostOf(visited) ? scheme : "http://"}${visited}${rest ?? "/"}`;
+  return `${known === normalizeHost(visited) ? scheme : "http://"}${visited}${rest ?? "/"}`;
 }

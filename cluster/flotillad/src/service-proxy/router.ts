@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
-import { familyOf, joinHostPort, parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
-import { allRangesOf, gatewayOf, hostAddressOf, type Network } from "@flotilla/cluster-spec";
+import { getIpFamily, joinHostPort, parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
+import { getGateway, getHostAddress, listAllRanges, type Network } from "@flotilla/cluster-spec";
 import { clusterService, isLocal, localService, renamedHost, shortService } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { ProxyError } from "./errors.ts";
 import type { Backend, Resolver } from "./resolver.ts";
@@ -62,7 +62,7 @@ export class Router {
 
   /** Whether a site belongs to this host or the cluster. IP addresses aren't trusted, except for loopback. */
   async isTrustedSite(site: string): Promise<boolean> {
-    if (isIP(site)) return site === "::1" || (familyOf(site) === "IPv4" && site.startsWith("127."));
+    if (isIP(site)) return site === "::1" || (getIpFamily(site) === "IPv4" && site.startsWith("127."));
     if (isLocal(site) || clusterService(site)) return true;
     return site !== "" && Boolean((await this.resolver.route(site))?.host);
   }
@@ -71,8 +71,8 @@ export class Router {
   isClusterAddress(address: string): boolean {
     const network = this.network();
     const ip = parseIp(address);
-    const isHost = [gatewayOf, hostAddressOf].some((find) => find(network, familyOf(address)) === address);
-    return ip !== undefined && !isHost && allRangesOf(network).some((range) => rangeIncludes(parseCidr(range)!, ip));
+    const isHost = [getGateway, getHostAddress].some((find) => find(network, getIpFamily(address)) === address);
+    return ip !== undefined && !isHost && listAllRanges(network).some((range) => rangeIncludes(parseCidr(range)!, ip));
   }
 }
 

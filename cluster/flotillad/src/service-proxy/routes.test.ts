@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Ingress } from "@flotilla/api";
-import { findHostRoute, type Gateway, type HttpRoute, hostRoutesOf } from "./routes.ts";
+import { buildHostRoutes, findHostRoute, type Gateway, type HttpRoute } from "./routes.ts";
 
 const ingress = (name: string, host: string | undefined, ip?: string) =>
   ({
@@ -25,7 +25,7 @@ const route = (name: string, hostnames: string[] | undefined, sectionName?: stri
 });
 
 test("the Ingress or Gateway with the most specific host wins", () => {
-  const hostRoutes = hostRoutesOf(
+  const hostRoutes = buildHostRoutes(
     [
       ingress("exact", "web.localhost", "172.30.0.200"),
       ingress("wild", "*.localhost", "172.30.0.200"),
@@ -55,5 +55,5 @@ test("the Ingress or Gateway with the most specific host wins", () => {
     https: 8443,
     isSecure: true,
   });
-  assert.equal(findHostRoute(hostRoutesOf([], [gateway], []), "web.localhost"), undefined);
+  assert.equal(findHostRoute(buildHostRoutes([], [gateway], []), "web.localhost"), undefined);
 });

@@ -33,7 +33,7 @@ export interface HostRoute {
 }
 
 /** Lists the hosts of all Ingresses and Gateways, whichever controller serves them. */
-export function hostRoutesOf(ingresses: readonly Ingress[], gateways: readonly Gateway[], routes: readonly HttpRoute[]): HostRoute[] {
+export function buildHostRoutes(ingresses: readonly Ingress[], gateways: readonly Gateway[], routes: readonly HttpRoute[]): HostRoute[] {
   return [...ingresses.flatMap(ingressRoutes), ...routes.flatMap((route) => gatewayRoutes(route, gateways))];
 }
 

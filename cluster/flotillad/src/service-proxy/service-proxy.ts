@@ -5,7 +5,7 @@ import { connect as connectTls } from "node:tls";
 import type { Clock, Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
-import { hostOf, portForward, serviceHosts, tcpPorts } from "@flotilla/cluster-spec/service-proxy/index.ts";
+import { normalizeHost, portForward, serviceHosts, tcpPorts } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { listenOnFreePort } from "@flotilla/process/free-port.ts";
 import { join } from "@flotilla/streaming";
 import { initiatingSite } from "./cross-site.ts";
@@ -124,7 +124,7 @@ export class ServiceProxy {
 
   /** Passes a TLS connection through to its backend. @throws ProxyError */
   private async passThroughTls(socket: Socket, name: string | undefined): Promise<void> {
-    const backend = name && (await this.router.routeByHost(hostOf(name), true));
+    const backend = name && (await this.router.routeByHost(normalizeHost(name), true));
     if (!backend) throw new ProxyError(404, "The start page has no TLS.");
     join(socket, await backend.connect());
   }
@@ -157,7 +157,7 @@ export class ServiceProxy {
 
   private async tunnel(request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
     const [, host = "", port = ""] = /^(.+):(\d+)$/.exec(request.url ?? "") ?? [];
-    const backend = await this.router.routeForward(hostOf(`${host}:`), Number(port));
+    const backend = await this.router.routeForward(normalizeHost(`${host}:`), Number(port));
     const socket = await backend.connect();
     client.write("HTTP/1.1 200 Connection established\r\n\r\n");
     if (head.length > 0) socket.write(head);
@@ -168,12 +168,12 @@ export class ServiceProxy {
   private async route(request: IncomingMessage): Promise<{ backend: Backend | undefined; path: string }> {
     const { url = "/", headers } = request;
     const site = initiatingSite(request);
-    if (site !== undefined && site !== hostOf(headers.host) && !(await this.router.isTrustedSite(site))) {
+    if (site !== undefined && site !== normalizeHost(headers.host) && !(await this.router.isTrustedSite(site))) {
       throw new ProxyError(403, `Other web sites may only link to what this cluster serves, and not use it${site && `, as ${site} does`}.`);
     }
     const [, host, port = "80", path] = /^http:\/\/([^/:]+|\[[^\]]+\])(?::(\d+))?(.*)$/i.exec(url) ?? [];
-    if (host) return { backend: await this.router.routeForward(hostOf(host), Number(port)), path: path || "/" };
-    return { backend: await this.router.routeByHost(hostOf(headers.host), false), path: url };
+    if (host) return { backend: await this.router.routeForward(normalizeHost(host), Number(port)), path: path || "/" };
+    return { backend: await this.router.routeByHost(normalizeHost(headers.host), false), path: url };
   }
 }
 

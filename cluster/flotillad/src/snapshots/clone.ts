@@ -2,15 +2,15 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync
 import { join } from "node:path";
 import { errorMessage, unlessErrorCode, zip } from "@flotilla/base";
 import {
-  addressesOf,
   type ChangeRequest,
   type ClusterFile,
   type ClusterSpec,
-  controlPlanesOf,
+  getNodeAddresses,
+  listControlPlanes,
+  listWorkers,
   nodeLayout,
   parseClusterFile,
   SpecError,
-  workersOf,
 } from "@flotilla/cluster-spec";
 import { isComponentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Steps } from "@flotilla/control";
@@ -153,7 +153,7 @@ function hostAccessMessage(path: string, reasons: readonly string[]): string {
 /** Combines the options of `flotilla up` with the exported cluster file. Pure. @throws SpecError if they contradict */
 export function cloneRequest(requested: ChangeRequest, file: ClusterFile, hasContainers: boolean): ChangeRequest {
   const { nodes = [] } = file;
-  const counts = { controlPlanes: controlPlanesOf({ nodes }).length, workers: workersOf({ nodes }).length };
+  const counts = { controlPlanes: listControlPlanes({ nodes }).length, workers: listWorkers({ nodes }).length };
   const conflicts = {
     "--config": requested.file,
     "--cloud": requested.cloud,
@@ -184,7 +184,7 @@ function relocator({ origin }: ExportFile, { nodes, network }: ClusterSpec, stat
   const addresses = new Map(
     origin.nodes.flatMap(({ name, address }) => {
       const node = nodes.find((each) => each.name === name);
-      return node ? zip(addressesOf(network, address), addressesOf(network, node.address)) : [];
+      return node ? zip(getNodeAddresses(network, address), getNodeAddresses(network, node.address)) : [];
     }),
   );
   return (text) => text.replaceAll(`${origin.state}/`, () => `${state}/`).replaceAll(NODE_ADDRESS, (old) => addresses.get(old) ?? old);

@@ -15,7 +15,7 @@ import {
 import { isWithin } from "@flotilla/cluster-spec";
 import { ADDON_RECORD } from "@flotilla/cluster-spec/addons/index.ts";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
-import { editObjects, itemsOf, objectOf, pathOf, podSpecsIn } from "./objects.ts";
+import { decodeObject, editObjects, getItems, getKeyPath, podSpecsIn } from "./objects.ts";
 
 export interface Relocation {
   /** The state directories of the original and the clone. */
@@ -41,13 +41,13 @@ const AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authenticatio
 export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation): KeyLine[] {
   const { from, to, ca, hasDisks } = relocation;
   const move = (path: string) => (isWithin(path, join(from, "nodes")) ? to + path.slice(from.length) : path);
-  let keys = withoutHostAddons(exported).filter((line) => pathOf(line) !== AUTHENTICATION);
+  let keys = withoutHostAddons(exported).filter((line) => getKeyPath(line) !== AUTHENTICATION);
   const edit = <T>(prefix: string, change: (object: T) => unknown) => {
     keys = editObjects(keys, prefix, change);
   };
   edit<Pod>("pods/", ({ metadata }) => (metadata.annotations?.["kubernetes.io/config.mirror"] === undefined ? "keep" : "delete"));
   edit<KubeObject>("", (object) => {
-    for (const { hostPath } of podSpecsIn(object).flatMap(({ volumes }) => itemsOf(volumes))) {
+    for (const { hostPath } of podSpecsIn(object).flatMap(({ volumes }) => getItems(volumes))) {
       if (typeof hostPath?.path === "string") hostPath.path = move(hostPath.path);
     }
   });
@@ -72,13 +72,13 @@ export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation)
 
 /** Removes these addons with their ReplicaSets and pods. One that a user has deleted stays in the record, so it isn't installed. */
 function withoutHostAddons(exported: readonly KeyLine[]): KeyLine[] {
-  const present = Object.entries(HOST_ADDONS).filter(([, path]) => exported.some((line) => pathOf(line) === path));
-  const isAddon = (line: KeyLine) => present.some(([, path]) => path === pathOf(line));
-  const removed = new Set(exported.filter(isAddon).map((line) => objectOf(line)?.metadata.uid));
+  const present = Object.entries(HOST_ADDONS).filter(([, path]) => exported.some((line) => getKeyPath(line) === path));
+  const isAddon = (line: KeyLine) => present.some(([, path]) => path === getKeyPath(line));
+  const removed = new Set(exported.filter(isAddon).map((line) => decodeObject(line)?.metadata.uid));
   let keys = exported.filter((line) => !isAddon(line));
   for (const resource of ["replicasets", "controllerrevisions", "pods"]) {
     keys = editObjects(keys, `${resource}/kube-system/`, ({ metadata }) => {
-      if (!itemsOf(metadata.ownerReferences).some(({ uid }) => removed.has(uid))) return "keep";
+      if (!getItems(metadata.ownerReferences).some(({ uid }) => removed.has(uid))) return "keep";
       removed.add(metadata.uid);
       return "delete";
     });

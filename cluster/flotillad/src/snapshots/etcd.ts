@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { siBytes } from "@flotilla/base";
-import { type ClusterSpec, componentEnv, controlPlanesOf, type Install, type NodeSpec, nodeCommand } from "@flotilla/cluster-spec";
+import { type ClusterSpec, componentEnv, type Install, listControlPlanes, type NodeSpec, nodeCommand } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import type { Channel } from "@flotilla/rpc";
@@ -61,7 +61,7 @@ export async function writeMember(install: Install, spec: ClusterSpec, node: Nod
     `--data-dir=${join(root, etcdDataDirectory(root))}`,
     `--name=${node.name}`,
     `--initial-advertise-peer-urls=${peerUrl(node)}`,
-    `--initial-cluster=${controlPlanesOf(spec).map((member) => `${member.name}=${peerUrl(member)}`)}`,
+    `--initial-cluster=${listControlPlanes(spec).map((member) => `${member.name}=${peerUrl(member)}`)}`,
     `--initial-cluster-token=${spec.name}`,
   ];
   const argv = [...TIED_TO_PARENT, ...nodeCommand(install, "etcdutl"), "snapshot", "restore", keys, ...flags];

@@ -6,10 +6,10 @@ import {
   type ClusterSpec,
   COMPONENTS,
   type ComponentName,
-  familiesOf,
+  getFamilies,
+  getResources,
   type NodeSpec,
   rangesText,
-  resourcesOf,
 } from "@flotilla/cluster-spec";
 import type { ProcessImage } from "@flotilla/cri/images.ts";
 import { DESCRIPTION } from "./archive/format.ts";
@@ -67,9 +67,9 @@ export function imageSettings({ name, entrypoint, cmd, env, workdir, user, stopS
 }
 
 /** Returns a cluster file for a cluster like this one. It has no ports and no node subnet, which a clone takes from its own host. */
-export function clusterFileOf(spec: ClusterSpec): string {
+export function formatClusterFile(spec: ClusterSpec): string {
   const { failover, grpcTransport, network } = spec;
-  const families = familiesOf(network);
+  const families = getFamilies(network);
   const flags = Object.entries(spec.flags).map(([name, values]) => [COMPONENTS[name as ComponentName].field, values]);
   return JSON.stringify({
     apiVersion: "flotilla.dev/v1alpha1",
@@ -88,7 +88,7 @@ export function clusterFileOf(spec: ClusterSpec): string {
 
 function nodeOf(spec: ClusterSpec, node: NodeSpec): object {
   const { name, role, labels, kubeletFlags, mounts, readOnlyMounts = [] } = node;
-  const resources = resourcesOf(spec, node);
+  const resources = getResources(spec, node);
   return {
     name,
     role,

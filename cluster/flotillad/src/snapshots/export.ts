@@ -1,13 +1,13 @@
 import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { siBytes } from "@flotilla/base";
-import { hollowCountOf } from "@flotilla/cluster-spec";
+import { getHollowCount } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { ImageStore } from "@flotilla/oci";
 import type { Tree } from "./archive/pack.ts";
 import type { SnapshotDeps } from "./deps.ts";
-import { clusterFileOf, type ExportFile, imageSettings } from "./export-file.ts";
+import { type ExportFile, formatClusterFile, imageSettings } from "./export-file.ts";
 import { generatedFiles } from "./generated-files.ts";
 import { runPack } from "./run-archive.ts";
 import { withDiskSpaceGuard } from "./space.ts";
@@ -20,7 +20,7 @@ export async function exportSnapshot(deps: SnapshotDeps, name: string, file: str
   if (spec.runtime === "docker") {
     throw new UsageError("Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process");
   }
-  if (hollowCountOf(spec) > 0) throw new UsageError("a snapshot with hollow nodes can't be exported. Remove them, and save another one");
+  if (getHollowCount(spec) > 0) throw new UsageError("a snapshot with hollow nodes can't be exported. Remove them, and save another one");
   if (!file.startsWith("/") || !existsSync(dirname(file))) throw new UsageError(`${dirname(file)}: there is no such directory`);
   if (existsSync(file)) throw new UsageError(`${file} exists; choose another file`);
   await steps.step("verify", `Verifying snapshot "${name}"`, () => store.verify(name, canceled));
@@ -39,7 +39,7 @@ export async function exportSnapshot(deps: SnapshotDeps, name: string, file: str
     kind: "Snapshot",
     name,
     createdMs,
-    cluster: clusterFileOf(spec),
+    cluster: formatClusterFile(spec),
     chaos,
     origin: { state: layout.state, nodes: spec.nodes.map(({ name, address }) => ({ name, address })) },
     images: sources.map(({ image }) => imageSettings(image)),

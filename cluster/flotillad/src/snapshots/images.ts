@@ -7,7 +7,7 @@ import { addImage, createUnpackDir, findImage, listImages } from "@flotilla/cri/
 import { ImageStore } from "@flotilla/oci";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import type { Docker } from "@flotilla/supervisor";
-import { containersOf, itemsOf, objectOf, podSpecsIn } from "./objects.ts";
+import { decodeObject, getItems, listContainers, podSpecsIn } from "./objects.ts";
 import { runAsOwner } from "./owner.ts";
 import type { SnapshotImages, SnapshotPaths } from "./store.ts";
 
@@ -21,8 +21,8 @@ export interface ImageDeps {
 /** Returns the images of all pods and pod templates. */
 export function imageNames(keys: readonly KeyLine[]): string[] {
   const names = keys
-    .flatMap((line) => podSpecsIn(objectOf(line)))
-    .flatMap((spec) => [...containersOf(spec).map(({ image }) => image), ...itemsOf(spec.volumes).map(({ image }) => image?.reference)]);
+    .flatMap((line) => podSpecsIn(decodeObject(line)))
+    .flatMap((spec) => [...listContainers(spec).map(({ image }) => image), ...getItems(spec.volumes).map(({ image }) => image?.reference)]);
   return [...new Set(names)].filter((name): name is string => typeof name === "string" && name !== "");
 }
 

@@ -5,7 +5,7 @@ import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { clonedKeys } from "./cloned-keys.ts";
 import { clusterHostAccess } from "./host-access.ts";
 import { imageNames } from "./images.ts";
-import { objectOf, pathOf, requireReadable } from "./objects.ts";
+import { decodeObject, getKeyPath, requireReadable } from "./objects.ts";
 import { readyPods, restoredKeys } from "./restored-keys.ts";
 import { externalVolumes, volumeImages } from "./volumes.ts";
 
@@ -39,7 +39,7 @@ test("after a restore no pod is Ready, and only the control plane's leases are r
   const saved = [key("pods/default/a", ready("a", "cp1")), key("pods/default/b", ready("b", "down")), ...leases.map((path) => key(path))];
   const restored = restoredKeys(saved, 0, 0);
   assert.deepEqual([readyPods(saved, ["down"]), readyPods(restored, [])], [["a"], []]);
-  assert.deepEqual(restored.map(pathOf).slice(2), ["leases/default/kube-scheduler"]);
+  assert.deepEqual(restored.map(getKeyPath).slice(2), ["leases/default/kube-scheduler"]);
 });
 
 test("edits keep large integers and encrypted values", () => {
@@ -93,7 +93,7 @@ test("a clone has its own volumes and CA, and installs the addons that the origi
   ];
   const cloned = clonedKeys(exported, { from: "/old", to: "/new", ca: "new", hasDisks: false });
   const [record, ca, moved, token] = cloned.map((line) =>
-    objectOf<{ data?: object; metadata: { annotations?: object }; spec?: { hostPath: object } }>(line),
+    decodeObject<{ data?: object; metadata: { annotations?: object }; spec?: { hostPath: object } }>(line),
   );
   assert.equal(cloned.length, 4);
   assert.deepEqual([record?.data, ca?.data, token?.data], [{ "Deployment.ingress": "{}" }, { "ca.crt": "new" }, undefined]);

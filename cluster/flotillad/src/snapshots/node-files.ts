@@ -8,7 +8,7 @@ import { isWithin, NODE_PATHS, STAGING } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { FileSelection } from "@flotilla/rpc/node";
 import { parseDocument } from "yaml";
-import { type NodeContext, SHELL_DIRECTORIES, sharedEntries, viewOf } from "../nodes/index.ts";
+import { getNodeView, type NodeContext, SHELL_DIRECTORIES, sharedEntries } from "../nodes/index.ts";
 import { EMPTY_DIR_VOLUMES } from "./archive/format.ts";
 
 /** Neither saved nor replaced. */
@@ -17,7 +17,7 @@ const untouched = (context: NodeContext): string[] => [
   "var/log",
   "lost+found",
   STAGING,
-  ...[...SHELL_DIRECTORIES, ...sharedEntries(viewOf(context))].map((path) => path.slice(1)),
+  ...[...SHELL_DIRECTORIES, ...sharedEntries(getNodeView(context))].map((path) => path.slice(1)),
 ];
 
 /** The state of running containers, which the runtime and the kubelet create again. */

@@ -9,14 +9,14 @@ const PREFIX = "/registry/";
 const ENCRYPTED = "k8s:enc:";
 
 /** Returns a key without the API server's prefix, such as "pods/default/web", or "" if it belongs to another client. */
-export function pathOf({ key }: KeyLine): string {
+export function getKeyPath({ key }: KeyLine): string {
   const text = key.toString();
   return text.startsWith(PREFIX) ? text.slice(PREFIX.length) : "";
 }
 
 /** Returns undefined unless the key has an API object that isn't encrypted. */
-export function objectOf<T = KubeObject>(line: KeyLine): T | undefined {
-  if (!pathOf(line)) return undefined;
+export function decodeObject<T = KubeObject>(line: KeyLine): T | undefined {
+  if (!getKeyPath(line)) return undefined;
   try {
     const value: unknown = readJson(line.value.toString());
     return isRecord(value) && isRecord(value["metadata"]) ? (value as T) : undefined;
@@ -26,13 +26,13 @@ export function objectOf<T = KubeObject>(line: KeyLine): T | undefined {
   }
 }
 
-export const objectsOf = <T>(keys: readonly KeyLine[], resource: string): T[] =>
-  keys.flatMap((line) => (pathOf(line).startsWith(`${resource}/`) && objectOf<T>(line)) || []);
+export const listObjects = <T>(keys: readonly KeyLine[], resource: string): T[] =>
+  keys.flatMap((line) => (getKeyPath(line).startsWith(`${resource}/`) && decodeObject<T>(line)) || []);
 
 /** Calls `edit` with each object whose path begins with `prefix`. It may change the object, or return "delete". */
 export function editObjects<T = KubeObject>(keys: readonly KeyLine[], prefix: string, edit: (object: T) => unknown): KeyLine[] {
   return keys.flatMap((line) => {
-    const object = pathOf(line).startsWith(prefix) ? objectOf<T>(line) : undefined;
+    const object = getKeyPath(line).startsWith(prefix) ? decodeObject<T>(line) : undefined;
     if (!object) return [line];
     return edit(object) === "delete" ? [] : [{ ...line, value: Buffer.from(jsonText(object)) }];
   });
@@ -42,8 +42,8 @@ export const isEncrypted = ({ value }: KeyLine): boolean => value.toString("lati
 
 /** @throws UsageError if the objects that tell what a snapshot consists of can't be read */
 export function requireReadable(keys: readonly KeyLine[]): void {
-  const found = keys.find((line) => /^(pods|persistentvolumes)\//.test(pathOf(line)) && isEncrypted(line));
-  if (found) throw new UsageError(`snapshots need to read ${pathOf(found).split("/")[0]}, which this cluster encrypts at rest`);
+  const found = keys.find((line) => /^(pods|persistentvolumes)\//.test(getKeyPath(line)) && isEncrypted(line));
+  if (found) throw new UsageError(`snapshots need to read ${getKeyPath(found).split("/")[0]}, which this cluster encrypts at rest`);
 }
 
 /** Pod specs of custom resources are rarely deeper than 6 levels. */
@@ -60,13 +60,13 @@ export function podSpecsIn(value: unknown, depth = 0): PodSpec[] {
 }
 
 /** Returns the objects in a list that hasn't been validated. */
-export const itemsOf = <T>(list: readonly T[] | undefined): T[] =>
+export const getItems = <T>(list: readonly T[] | undefined): T[] =>
   Array.isArray(list) ? list.filter((item) => typeof item === "object" && item !== null) : [];
 
-export const containersOf = ({ containers, initContainers, ephemeralContainers }: PodSpec) => [
-  ...itemsOf(containers),
-  ...itemsOf(initContainers),
-  ...itemsOf(ephemeralContainers),
+export const listContainers = ({ containers, initContainers, ephemeralContainers }: PodSpec) => [
+  ...getItems(containers),
+  ...getItems(initContainers),
+  ...getItems(ephemeralContainers),
 ];
 
 const isRecord = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;

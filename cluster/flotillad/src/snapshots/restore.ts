@@ -5,7 +5,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, errorMessage, withTimeout } from "@flotilla/base";
-import { type ClusterSpec, changeHostPorts, controlPlanesOf, type NodeSpec, resourcesOf, STAGING } from "@flotilla/cluster-spec";
+import { type ClusterSpec, changeHostPorts, getResources, listControlPlanes, type NodeSpec, STAGING } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { IrreversibleRestoreError, UsageError } from "@flotilla/control/errors.ts";
 import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
@@ -32,7 +32,7 @@ const NEVER = new AbortController().signal;
 /** Whether a node can be restored as it is. Otherwise it is removed, and created again if the snapshot has it. */
 function isSameNode(current: ClusterSpec, saved: ClusterSpec, node: NodeSpec): boolean {
   const other = saved.nodes.find(({ name }) => name === node.name);
-  return other?.address === node.address && resourcesOf(saved, other).disk === resourcesOf(current, node).disk;
+  return other?.address === node.address && getResources(saved, other).disk === getResources(current, node).disk;
 }
 
 /**
@@ -89,7 +89,7 @@ export class Restore {
     requireSpace(deps.layout.state, snapshot.sizeBytes);
     await steps.step("stage", `Copying snapshot "${snapshot.name}" to the nodes`, async () => {
       await cluster.provision();
-      const live = await highestRevision(controlPlanesOf(cluster.spec).map(({ name }) => deps.etcdClient(name)));
+      const live = await highestRevision(listControlPlanes(cluster.spec).map(({ name }) => deps.etcdClient(name)));
       const saved = this.keys.reduce((highest, { modRevision }) => Math.max(highest, modRevision), 0);
       this.revision = Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
       await this.stageNodes(nodes, this.revision, canceled);

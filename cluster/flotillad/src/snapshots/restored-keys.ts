@@ -1,7 +1,7 @@
 import { isConditionTrue, type Pod } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
-import { editObjects, objectsOf, pathOf } from "./objects.ts";
+import { editObjects, getKeyPath, listObjects } from "./objects.ts";
 
 /** The control plane's leases. Their holders are gone, and their successors would wait until they expire. */
 const STALE_LEASE = /^(masterleases\/.*|leases\/kube-system\/(kube-scheduler|kube-controller-manager))$/;
@@ -12,7 +12,7 @@ const READY_CONDITIONS = ["Ready", "ContainersReady"];
  * @param afterRevision all keys get later revisions than this, in their old order. So no object's resourceVersion goes back
  */
 export function restoredKeys(saved: readonly KeyLine[], afterRevision: number, nowMs: number): KeyLine[] {
-  const current = saved.filter((line) => !STALE_LEASE.test(pathOf(line)));
+  const current = saved.filter((line) => !STALE_LEASE.test(getKeyPath(line)));
   const keys = editObjects<Pod>(current, "pods/", (pod) => markNotReady(pod, nowMs));
   const revisions = [...new Set(keys.flatMap(({ createRevision, modRevision }) => [createRevision, modRevision]))].sort((a, b) => a - b);
   const ranks = new Map(revisions.map((revision, rank) => [revision, rank + 1]));
@@ -31,6 +31,6 @@ function markNotReady({ status }: Pod, nowMs: number): void {
 
 /** Returns the UIDs of the pods that were Ready, except on nodes that were down. */
 export const readyPods = (saved: readonly KeyLine[], down: readonly string[]): string[] =>
-  objectsOf<Pod>(saved, "pods")
+  listObjects<Pod>(saved, "pods")
     .filter(({ spec, status }) => isConditionTrue(status?.conditions, "Ready") && !down.includes(spec?.nodeName ?? ""))
     .flatMap(({ metadata }) => metadata.uid ?? []);

@@ -15,7 +15,7 @@ import { prepareNode } from "../nodes/prepare.ts";
 import { packArchive } from "./archive/pack.ts";
 import { cloneRequest, importSnapshot } from "./clone.ts";
 import type { SnapshotDeps } from "./deps.ts";
-import { clusterFileOf, type ExportFile } from "./export-file.ts";
+import { type ExportFile, formatClusterFile } from "./export-file.ts";
 import { generatedFiles } from "./generated-files.ts";
 import { etcdDataDirectory } from "./node-files.ts";
 import { restoredSpec } from "./restore.ts";
@@ -148,7 +148,7 @@ flags: {apiServer: {v: 2}}
 nodes:
 - {role: control-plane, taints: [], extraMounts: [{hostPath: /, containerPath: /host, readOnly: true}]}
 - {role: worker, name: big, labels: {a: b}, taints: [{key: k, value: v, effect: NoSchedule}], resources: {cpu: 2}}`);
-  assert.deepEqual(specOf(clusterFileOf(spec)), spec);
+  assert.deepEqual(specOf(formatClusterFile(spec)), spec);
 });
 
 test("options that contradict the snapshot are refused", () => {

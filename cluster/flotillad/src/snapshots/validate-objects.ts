@@ -12,7 +12,7 @@ import { FieldErrors, invalidError } from "@flotilla/api/field-error.ts";
 import { validateMeta } from "@flotilla/api/meta/validate.ts";
 import { errorMessage } from "@flotilla/base";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
-import { isEncrypted, objectOf, pathOf } from "./objects.ts";
+import { decodeObject, getKeyPath, isEncrypted } from "./objects.ts";
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const MAX_MESSAGE_LENGTH = 1000;
@@ -31,7 +31,7 @@ export function validateObjects(keys: readonly KeyLine[]): void {
   const definitions = new Map(stored.map((definition) => [definition.resource, definition]));
 
   for (const line of keys) {
-    const path = pathOf(line);
+    const path = getKeyPath(line);
     const [resource = ""] = path.split("/");
     const definition = definitions.get(resource);
     const isCustom = resource.includes(".");
@@ -46,7 +46,7 @@ export function validateObjects(keys: readonly KeyLine[]): void {
 }
 
 function validateObject(line: KeyLine, resource: string, definition: ResourceDefinition | undefined): void {
-  const parsed = objectOf(line);
+  const parsed = decodeObject(line);
   if (!parsed) throw new Error("it is not a JSON object with metadata");
 
   const object = definition ? decodeBody(definition, line.value).object : parsed;
@@ -54,7 +54,8 @@ function validateObject(line: KeyLine, resource: string, definition: ResourceDef
   const errors = new FieldErrors();
   validateMeta(definition ?? { namespaced: Boolean(namespace), strategy: {} }, object.metadata, errors);
   if (!UUID.test(uid)) errors.invalid("metadata.uid", uid, "must be a UUID");
-  if (pathOf(line) !== [resource, namespace, name].filter(Boolean).join("/")) errors.invalid("metadata.name", name, "must match the key");
+  if (getKeyPath(line) !== [resource, namespace, name].filter(Boolean).join("/"))
+    errors.invalid("metadata.name", name, "must match the key");
   if (definition) validateFields(definition, object, errors);
 
   if (!errors.empty) throw invalidError(definition?.group ?? "", object.kind ?? resource, name, errors);

@@ -1,9 +1,9 @@
 import { join, relative, resolve } from "node:path";
 import { LOCAL_PATH_FS_TYPE, type PersistentVolume, quantityValue, storageCapacity } from "@flotilla/api";
-import { type ClusterSpec, hostPathOf, isWithin, type Layout, type NodeSpec } from "@flotilla/cluster-spec";
+import { type ClusterSpec, getHostPath, isWithin, type Layout, type NodeSpec } from "@flotilla/cluster-spec";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import type { VolumeImage } from "@flotilla/rpc/node";
-import { objectsOf } from "./objects.ts";
+import { listObjects } from "./objects.ts";
 
 /** Returns a volume's directory relative to that of a node, or undefined if it is outside. */
 function directoryOn(layout: Layout, node: NodeSpec, { spec }: PersistentVolume): string | undefined {
@@ -12,7 +12,7 @@ function directoryOn(layout: Layout, node: NodeSpec, { spec }: PersistentVolume)
   const path = resolve("/", given);
   if (Object.keys(node.mounts ?? {}).some((mount) => isWithin(path, mount))) return undefined;
   const paths = layout.node(node.name);
-  const onHost = hostPathOf(paths, path);
+  const onHost = getHostPath(paths, path);
   return onHost.startsWith(`${paths.root}/`) && !isWithin(onHost, paths.logs) ? relative(paths.root, onHost) : undefined;
 }
 
@@ -28,7 +28,7 @@ export function volumeImages(
 ): VolumeImage[] {
   if (spec.deniesHostAccess) return [];
 
-  return objectsOf<PersistentVolume>(keys, "persistentvolumes").flatMap((volume) => {
+  return listObjects<PersistentVolume>(keys, "persistentvolumes").flatMap((volume) => {
     const directory = volume.metadata.annotations?.[LOCAL_PATH_FS_TYPE] && directoryOn(layout, node, volume);
     return directory ? [{ directory, sizeBytes: quantityValue(storageCapacity(volume)) }] : [];
   });
@@ -49,7 +49,7 @@ export const externalVolumes = (
   nodes: readonly NodeSpec[],
   hollow: { has(node: string): boolean },
 ): string[] =>
-  objectsOf<PersistentVolume>(keys, "persistentvolumes")
+  listObjects<PersistentVolume>(keys, "persistentvolumes")
     .filter((volume) => volume.spec?.claimRef && !nodes.some((node) => directoryOn(layout, node, volume)))
     .filter((volume) => !hollow.has(nodeOf(layout, volume)))
     .map(({ metadata }) => metadata.name ?? "");

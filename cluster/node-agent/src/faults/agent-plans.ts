@@ -7,11 +7,11 @@ import type { ImpairmentFault, PeerFlow } from "@flotilla/rpc/node";
 import { listensOn } from "../node/listening.ts";
 import type { Node } from "../node/node.ts";
 import { type PodContainer, podContainers } from "../node/pod-containers.ts";
-import { networkOf, sandboxProcess } from "../node/pod-sandbox.ts";
+import { getNetworkNamespace, sandboxProcess } from "../node/pod-sandbox.ts";
 import { findVolume, resolveOnNode } from "../node/pod-volumes.ts";
 import { findComponents } from "../node/signals.ts";
 import type { AgentPlan, Task } from "./agent-fault.ts";
-import { limitsOf } from "./container-limits.ts";
+import { readLimits } from "./container-limits.ts";
 import { mergeInterfaces, peerMatches, podInterface } from "./network-interfaces.ts";
 import { deviceTo, findVethPair, NODE_NETWORK } from "./veth-pairs.ts";
 
@@ -63,7 +63,7 @@ export async function planHttp(node: Node, { fault, tls }: HttpTask): Promise<Ag
       throw new UsageError(`nothing listens on port ${port} of the pod; name the port of its container, not that of a Service`);
     }
     requireAlive([holder]);
-    return { $case: "http", value: { fault, tls, network: networkOf(holder) } };
+    return { $case: "http", value: { fault, tls, network: getNetworkNamespace(holder) } };
   };
   return { identity: identify([holder]), task };
 }
@@ -83,7 +83,7 @@ export async function planStress(node: Node, fault: StressFault, components: rea
   const found = await containersOf(node, fault, components);
   const task = async (): Promise<Task> => ({
     $case: "stress",
-    value: { containers: found.map(({ name, main }) => limitsOf(name, main.pid)), fault },
+    value: { containers: found.map(({ name, main }) => readLimits(name, main.pid)), fault },
   });
   return { identity: identify(found.map(({ main }) => main)), task };
 }

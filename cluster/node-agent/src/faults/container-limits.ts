@@ -12,7 +12,7 @@ const CONTROLLERS = ["cpu", "cpuacct", "memory"];
  * Finds a container's cgroups and memory limit from one of its pids.
  * @throws UsageError if the container has no cgroup of its own, since the load would then affect the whole node
  */
-export function limitsOf(name: string, pid: number): StressedContainer {
+export function readLimits(name: string, pid: number): StressedContainer {
   const selfCgroups = cgroupsOf("self");
   const cgroups = [...cgroupsOf(pid)].flatMap(([hierarchy, path]) =>
     path === "/" || selfCgroups.get(hierarchy) === path ? [] : [join(ROOT, hierarchy, path)],

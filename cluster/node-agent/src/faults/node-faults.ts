@@ -4,7 +4,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { type ContainerFault, ProcessFault_State } from "@flotilla/rpc/control";
 import type { NodeFault } from "@flotilla/rpc/node";
 import type { Node } from "../node/node.ts";
-import { type PodContainer, podContainers, processesOf } from "../node/pod-containers.ts";
+import { findProcesses, type PodContainer, podContainers } from "../node/pod-containers.ts";
 import { hasSandbox } from "../node/pod-sandbox.ts";
 import { AgentFault, type AgentFaultDeps, type AgentPlan } from "./agent-fault.ts";
 import { namedComponents, planClock, planDamage, planDns, planEtcdWatch, planHttp, planImpairment, planStress } from "./agent-plans.ts";
@@ -61,7 +61,7 @@ async function containerFault(node: Node, clock: Clock, id: string, fault: Conta
   const listProcesses = async () => {
     const found = await podContainers(node.runtime, podUid, containers);
     const processes = (container: PodContainer) =>
-      state === ProcessFault_State.PAUSED ? processesOf(container, node.sandbox.pidNamespace()) : [container.main];
+      state === ProcessFault_State.PAUSED ? findProcesses(container, node.sandbox.pidNamespace()) : [container.main];
     return found.flatMap((container) => processes(container).map((id) => ({ name: `container ${container.name}`, id })));
   };
   let last = await listProcesses();

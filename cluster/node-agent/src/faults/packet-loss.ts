@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import { droppedPackets, type Effect, type InjectedFault, lossEffect, tableOf } from "@flotilla/control";
+import { droppedPackets, type Effect, getTableName, type InjectedFault, lossEffect } from "@flotilla/control";
 import { run } from "@flotilla/process/command.ts";
 import type { LossFault } from "@flotilla/rpc/node";
 import type { Link } from "../sandbox/sandbox.ts";
@@ -16,7 +16,7 @@ export interface HostNetwork {
 }
 
 /** Removes a fault's table whether it exists or not. */
-const deleteTable = (id: string): string => `table inet ${tableOf(id)}\ndelete table inet ${tableOf(id)}\n`;
+const deleteTable = (id: string): string => `table inet ${getTableName(id)}\ndelete table inet ${getTableName(id)}\n`;
 
 /** Translates a fault into an `nft` batch. The chain runs before connection tracking, and every rule counts the packets that it drops. */
 export function lossRules(id: string, { senders, lossPermille }: LossFault, link: Link | undefined, agentPort?: number): string {
@@ -26,7 +26,7 @@ export function lossRules(id: string, { senders, lossPermille }: LossFault, link
   const matches = senders.flatMap((flow) => peerMatches(flow, "saddr", agentPort));
   const rules = matches.map((match) => `    ${`${received} ${match}`.trim()}${sampling} counter drop\n`);
   const chain = `  chain incoming {\n    type filter hook prerouting priority -400; policy accept;\n${rules.join("")}  }\n`;
-  return `${deleteTable(id)}table inet ${tableOf(id)} {\n${chain}}\n`;
+  return `${deleteTable(id)}table inet ${getTableName(id)} {\n${chain}}\n`;
 }
 
 /**
@@ -59,7 +59,7 @@ export class PacketLoss implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    const hits = this.rules ? droppedPackets(await this.nft(["-j", "list", "table", "inet", tableOf(this.id)])) : 0;
+    const hits = this.rules ? droppedPackets(await this.nft(["-j", "list", "table", "inet", getTableName(this.id)])) : 0;
     return lossEffect(hits);
   }
 

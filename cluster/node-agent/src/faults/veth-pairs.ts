@@ -1,6 +1,6 @@
 import { run } from "@flotilla/process/command.ts";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import { networkOf } from "../node/pod-sandbox.ts";
+import { getNetworkNamespace } from "../node/pod-sandbox.ts";
 import type { VethPair } from "./network-interfaces.ts";
 
 /** The network namespace of the agent and of the fault agent that it starts, which is the node's. */
@@ -19,7 +19,7 @@ const links = async (network: string, ...args: string[]): Promise<IpLink[]> =>
 
 /** Finds the veth pair that connects a pod to this node. @param pauseProcess the pod's pause process */
 export async function findVethPair(pauseProcess: ProcessId): Promise<VethPair> {
-  const inside = networkOf(pauseProcess);
+  const inside = getNetworkNamespace(pauseProcess);
   const [[link], others] = await Promise.all([links(inside, "dev", POD_DEVICE), links(NODE_NETWORK)]);
   const other = others.find(({ ifindex }) => ifindex === link?.linkIndex);
   if (!other) throw new Error("no veth peer found for the pod's eth0");

@@ -5,7 +5,7 @@ import { constants } from "node:os";
 import { type Clock, type Timer, unlessErrorCode } from "@flotilla/base";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
 import { pipe } from "@flotilla/linux/syscalls.ts";
-import { childrenOf } from "@flotilla/process/proc.ts";
+import { listChildren } from "@flotilla/process/proc.ts";
 import type { BidiStream } from "@flotilla/rpc";
 import type { ExecReply, ExecRequest, ExecStart, TerminalSize } from "@flotilla/rpc/node";
 import type { Node } from "./node.ts";
@@ -91,7 +91,7 @@ class Session {
 
   resize(size: TerminalSize): void {
     const { pid } = this.child;
-    const script = pid && this.isWrapped ? childrenOf(pid)[0] : pid;
+    const script = pid && this.isWrapped ? listChildren(pid)[0] : pid;
     if (isValid(size) && script) void resizeTerminal(this.clock, script, size.columns, size.rows);
   }
 

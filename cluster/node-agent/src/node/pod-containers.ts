@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
-import { isAlive, namespaceOf, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { isAlive, type ProcessId, readNamespaceId, readStat } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
 import { type Container, ContainerState, RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 
@@ -44,14 +44,16 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
  * is returned. If the pod's containers share it, they are distinguished by mount namespace.
  * @param nodeNamespace the path of the node's PID namespace
  */
-export function processesOf({ main }: PodContainer, nodeNamespace: string | undefined): ProcessId[] {
-  const namespace = namespaceOf(main.pid, "pid");
-  const shared = [undefined, namespaceOf("self", "pid"), nodeNamespace && readlinkSync(nodeNamespace)];
+export function findProcesses({ main }: PodContainer, nodeNamespace: string | undefined): ProcessId[] {
+  const namespace = readNamespaceId(main.pid, "pid");
+  const shared = [undefined, readNamespaceId("self", "pid"), nodeNamespace && readlinkSync(nodeNamespace)];
   if (!isAlive(main) || shared.includes(namespace)) return [main];
-  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && namespaceOf(Number(name), "pid") === namespace);
-  const mounts = namespaceOf(main.pid, "mnt");
+  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && readNamespaceId(Number(name), "pid") === namespace);
+  const mounts = readNamespaceId(main.pid, "mnt");
   const hasOwnNamespace = isInitProcess(main.pid);
-  return pids.filter((pid) => hasOwnNamespace || namespaceOf(Number(pid), "mnt") === mounts).flatMap((pid) => readStat(Number(pid)) ?? []);
+  return pids
+    .filter((pid) => hasOwnNamespace || readNamespaceId(Number(pid), "mnt") === mounts)
+    .flatMap((pid) => readStat(Number(pid)) ?? []);
 }
 
 /** Whether a process is PID 1 in its own namespace; see NSpid in proc_pid_status(5). */

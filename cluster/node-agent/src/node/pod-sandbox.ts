@@ -26,4 +26,4 @@ export async function sandboxProcess(runtime: Pick<Channel, "call">, { uid, node
   throw new UsageError(`the pod does not run on ${node}`);
 }
 
-export const networkOf = ({ pid }: ProcessId): string => `/proc/${pid}/ns/net`;
+export const getNetworkNamespace = ({ pid }: ProcessId): string => `/proc/${pid}/ns/net`;

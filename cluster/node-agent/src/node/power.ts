@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { type Clock, type Logger, Mutex, unlessErrorCode } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { namespaceOf, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
+import { type ProcessId, readNamespaceId, readStat, signal } from "@flotilla/process/proc.ts";
 import { PowerRequest_Action as Action, NodeStatus_Power as State } from "@flotilla/rpc/node";
 import {
   cgroupProcesses,
@@ -249,7 +249,7 @@ export class Power {
     const { config, paths, sandbox } = this.node;
     // Services and shells have their own sessions. The agent's has its helpers, and in a container also PID 1.
     const own = readStat("self")?.session;
-    const inNetworks = nodeProcesses(namespaceOf("self", "net"), paths.runtime).filter((id) => readStat(id.pid)?.session !== own);
+    const inNetworks = nodeProcesses(readNamespaceId("self", "net"), paths.runtime).filter((id) => readStat(id.pid)?.session !== own);
     const inCgroup = config.docker || !config.cgroup ? [] : cgroupProcesses(config.cgroup.name);
     return distinct([...inNetworks, ...inCgroup]).filter((id) => !sandbox.owns(id));
   }

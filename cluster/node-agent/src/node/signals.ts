@@ -4,7 +4,7 @@ import { LifecycleAction } from "@flotilla/rpc/control";
 import type { SignaledProcess, SignalRequest } from "@flotilla/rpc/node";
 import { terminateProcess } from "@flotilla/supervisor";
 import type { Node } from "./node.ts";
-import { type PodContainer, podContainers, processesOf } from "./pod-containers.ts";
+import { findProcesses, type PodContainer, podContainers } from "./pod-containers.ts";
 
 const RESTART_GRACE_MS = 5000;
 
@@ -13,7 +13,7 @@ export async function signalTarget(node: Node, clock: Clock, { action, target }:
   const isPod = target?.$case === "podUid";
   const found = isPod ? await podContainers(node.runtime, target.value, []) : await findComponents(node, target ? [target.value] : []);
   const act = async (container: PodContainer): Promise<void> => {
-    const all = () => (isPod ? processesOf(container, node.sandbox.pidNamespace()) : [container.main]);
+    const all = () => (isPod ? findProcesses(container, node.sandbox.pidNamespace()) : [container.main]);
     switch (action) {
       case LifecycleAction.KILL:
         signal(container.main, "SIGKILL");

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { type Clock, familyOf, type Logger, Mutex, type Timer, unlessErrorCode } from "@flotilla/base";
+import { type Clock, getIpFamily, type Logger, Mutex, type Timer, unlessErrorCode } from "@flotilla/base";
 import { run } from "@flotilla/process/command.ts";
 import type { Link } from "./sandbox.ts";
 
@@ -101,10 +101,10 @@ export class ContainerLink {
 }
 
 function linkScript({ device, macAddress }: Link, { addresses, commands }: LinkSettings, routes: readonly string[]): string {
-  const hasIPv6 = addresses.some((address) => familyOf(address) === "IPv6");
+  const hasIPv6 = addresses.some((address) => getIpFamily(address) === "IPv6");
   const addressCommands = addresses.flatMap((cidr) => {
     const [address = ""] = cidr.split("/");
-    const options = familyOf(address) === "IPv6" ? " nodad" : "";
+    const options = getIpFamily(address) === "IPv6" ? " nodad" : "";
     // With the address on lo too, the node's components still reach each other while it is disconnected.
     return [`address replace ${address} dev lo${options}`, `address replace ${cidr} dev ${device}${options}`];
   });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { systemClock } from "@flotilla/process";
-import { childrenOf, readStat, signal } from "@flotilla/process/proc.ts";
+import { listChildren, readStat, signal } from "@flotilla/process/proc.ts";
 import { isPaused } from "@flotilla/supervisor";
 import { until } from "@flotilla/testing";
 import { Freezer } from "./freezer.ts";
@@ -14,8 +14,8 @@ import { Freezer } from "./freezer.ts";
 test("parents stop first, and another agent resumes all but those that were stopped before", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-freezer-"));
   const { pid = 0 } = spawn("sh", ["-c", "sleep 999 & sleep 999 & wait"], { stdio: "ignore" });
-  await until(() => childrenOf(pid).length === 2);
-  const all = [...childrenOf(pid), pid].flatMap((each) => readStat(each) ?? []);
+  await until(() => listChildren(pid).length === 2);
+  const all = [...listChildren(pid), pid].flatMap((each) => readStat(each) ?? []);
   t.after(() => {
     for (const id of all) signal(id, "SIGKILL");
     rmSync(dir, { recursive: true });

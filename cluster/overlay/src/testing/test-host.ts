@@ -7,7 +7,7 @@ import { systemClock, systemRandom } from "@flotilla/process";
 import { Overlay } from "../app.ts";
 import { FrameCipher } from "../cipher.ts";
 import { createEncryptedLink } from "../encrypted-link.ts";
-import { mtuOf, runIp } from "../host-network.ts";
+import { readMtu, runIp } from "../host-network.ts";
 import { createKernelLink } from "../kernel-link.ts";
 import type { Peer } from "../peers.ts";
 import { createUserspaceLink } from "../userspace-link.ts";
@@ -29,7 +29,7 @@ const createLink = (local: Peer) => {
   }
   return backend === "kernel" ? createKernelLink(config) : createUserspaceLink(config);
 };
-const deps = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf, createLink, writeCniConfig: () => {} };
+const deps = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf: readMtu, createLink, writeCniConfig: () => {} };
 // The overlay only uses these members of an informer.
 await new Overlay({ ...deps, nodes: informer as unknown as Informer<Node> }, { device: "overlay", nodeName }).sync();
 process.stdout.write("ready\n");

@@ -1,4 +1,4 @@
-import { controllerOf, type StatefulSet, type Stored } from "@flotilla/api";
+import { getControllerRef, type StatefulSet, type Stored } from "@flotilla/api";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
 import { type Classroom, type ClassroomStatus, clusterName, LAST_USED, SPEC_HASH, type StudentCluster } from "../types.ts";
 import type { ClusterObjects } from "./template.ts";
@@ -38,7 +38,7 @@ export interface ClassroomPlan {
 export function planClassroom(view: ClassroomView): ClassroomPlan {
   const { classroom, sets, nowMs } = view;
   const students = [...new Set(classroom.spec.students)];
-  const isOwned = (set: StatefulSet) => controllerOf(set)?.uid === classroom.metadata.uid;
+  const isOwned = (set: StatefulSet) => getControllerRef(set)?.uid === classroom.metadata.uid;
   const desired = new Set(students.map((student) => clusterName(classroom.metadata.name, student)));
   const remove = sets.filter((set) => isOwned(set) && !desired.has(set.metadata.name)).map((set) => set.metadata.name);
   const write: ClusterWrite[] = [];

@@ -1,7 +1,7 @@
 import { isPodTerminal, Pods, StatefulSets } from "@flotilla/api";
-import { familyOf, joinHostPort } from "@flotilla/base";
+import { getIpFamily, joinHostPort } from "@flotilla/base";
 import type { InformerFactory } from "@flotilla/client";
-import { tokenOf } from "../links.ts";
+import { getToken } from "../links.ts";
 import { STUDENT } from "../types.ts";
 
 const DASHBOARD_PORT = 7069;
@@ -23,7 +23,7 @@ export class ClusterLocator {
   /** Returns the current token of a student's cluster, even if it is paused. Undefined if there is no such cluster. */
   tokenOf(cluster: string): string | undefined {
     const set = this.sets().lister.get(cluster, this.namespace);
-    return set?.metadata.labels?.[STUDENT] === undefined ? undefined : tokenOf(this.key, set);
+    return set?.metadata.labels?.[STUDENT] === undefined ? undefined : getToken(this.key, set);
   }
 
   /** Returns the dashboard's host:port, or undefined while the cluster is paused or its pod has not started. */
@@ -31,7 +31,7 @@ export class ClusterLocator {
     const pod = this.pods().lister.get(`${cluster}-0`, this.namespace);
     if (!pod?.status?.podIP || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return undefined;
     // By default the dashboard listens on IPv4 only, also in a dual-stack pod whose primary address is IPv6.
-    const ipv4 = pod.status.podIPs?.find(({ ip }) => familyOf(ip) === "IPv4")?.ip;
+    const ipv4 = pod.status.podIPs?.find(({ ip }) => getIpFamily(ip) === "IPv4")?.ip;
     return joinHostPort(ipv4 ?? pod.status.podIP, DASHBOARD_PORT);
   }
 

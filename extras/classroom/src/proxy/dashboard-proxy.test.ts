@@ -7,11 +7,11 @@ import { silentLogger } from "@flotilla/base";
 import { type Listening, listenOn } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
-import { sessionOf } from "../links.ts";
+import { getSessionCookie } from "../links.ts";
 import { DashboardProxy } from "./dashboard-proxy.ts";
 
 const HTML = { accept: "text/html" };
-const COOKIE = { cookie: `flotilla=${sessionOf("x")}` };
+const COOKIE = { cookie: `flotilla=${getSessionCookie("x")}` };
 let dashboard: Server;
 let dashboardAt: Listening;
 let proxy: Listening;

@@ -2,11 +2,11 @@ import { ConfigMaps, type StatefulSet, StatefulSets, type Stored } from "@flotil
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient, InformerFactory } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
-import { tokenOf } from "../links.ts";
+import { getToken } from "../links.ts";
 import type { ClusterLocator } from "../proxy/cluster-locator.ts";
 import { CLASSROOM, STUDENT } from "../types.ts";
 import type { LabResults } from "./lab-client.ts";
-import { PROGRESS, progressOf, RESULTS } from "./progress.ts";
+import { getProgress, PROGRESS, RESULTS } from "./progress.ts";
 
 export interface CollectorDeps {
   clock: Clock;
@@ -61,10 +61,10 @@ export class ResultsCollector {
     const student = labels?.[STUDENT];
     if (!student) return;
     try {
-      const { classroom, results } = await this.deps.fetchResults(server, tokenOf(this.key, set), student);
+      const { classroom, results } = await this.deps.fetchResults(server, getToken(this.key, set), student);
       this.lastResponseMs.set(server, clock.now());
       if (results === undefined) return;
-      const data = { [RESULTS]: results, [PROGRESS]: JSON.stringify(progressOf(classroom.labs)) };
+      const data = { [RESULTS]: results, [PROGRESS]: JSON.stringify(getProgress(classroom.labs)) };
       const target = `${name}-results`;
       const { namespace } = this;
       const before = informers.informer(ConfigMaps, { namespace }).lister.get(target, namespace);

@@ -8,7 +8,7 @@ export const PROGRESS = "progress.json";
 /** A student's progress in one lab. */
 export type LabProgress = Pick<LabRow, "number" | "name" | "done" | "steps">;
 
-export const progressOf = (rows: readonly LabRow[]): LabProgress[] =>
+export const getProgress = (rows: readonly LabRow[]): LabProgress[] =>
   rows.filter(({ done }) => done > 0).map(({ number, name, done, steps }) => ({ number, name, done, steps }));
 
 /** Counts the labs that a student has completed. @param labs numbers or names of those that count; empty: all */

@@ -8,8 +8,8 @@ export const DISK_DRIVER = "disk.flotilla.dev";
 export const devicePath = (volume: string): string => `dev/disk/by-id/flotilla-${volume}`;
 
 /** Returns the `spec.providerID` of an instance's node: "flotilla:///eu-1a/i-0f3a9c21". */
-export const providerIdOf = ({ zone, id }: { zone: string; id: string }): string => `${PROVIDER}:///${zone}/${id}`;
+export const formatProviderId = ({ zone, id }: { zone: string; id: string }): string => `${PROVIDER}:///${zone}/${id}`;
 
 /** Returns the id of the instance, or undefined if the text belongs to another cloud. */
-export const instanceIdOf = (providerID: string | undefined): string | undefined =>
+export const parseInstanceId = (providerID: string | undefined): string | undefined =>
   new RegExp(`^${PROVIDER}:///[^/]+/([^/]+)$`).exec(providerID ?? "")?.[1];

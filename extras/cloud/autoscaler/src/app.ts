@@ -6,7 +6,7 @@ import { createListers } from "./listers.ts";
 import type { Provider } from "./provider.ts";
 import { staysWithNode, unneededNodes } from "./scale-down.ts";
 import { planScaleUp } from "./scale-up.ts";
-import { groupOf, isMarkedForDeletion, TO_BE_DELETED_TAINT, type View } from "./view.ts";
+import { findGroup, isMarkedForDeletion, TO_BE_DELETED_TAINT, type View } from "./view.ts";
 
 /** The settings, named after upstream's flags. */
 export interface AutoscalerConfig {
@@ -111,7 +111,7 @@ class Autoscaler {
 
   /** Evicts the pods of a node that is marked for deletion. Once it is empty, the cloud provider deletes it. */
   private async drain(node: Node, { pods, groups }: View): Promise<void> {
-    const group = groupOf(node, groups);
+    const group = findGroup(node, groups);
     if (!group) return; // its instance has already been deleted
     const left = pods.filter((pod) => pod.spec?.nodeName === node.metadata.name && !staysWithNode(pod));
     for (const pod of left) if (!pod.metadata.deletionTimestamp) await this.evict(pod);

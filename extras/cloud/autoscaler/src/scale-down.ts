@@ -1,12 +1,12 @@
-import { controllerOf, isMirrorPod, isPodTerminal, type Node, type Pod, podRequests, quantityMilliValue } from "@flotilla/api";
+import { getControllerRef, isMirrorPod, isPodTerminal, type Node, type Pod, podRequests, quantityMilliValue } from "@flotilla/api";
 import { acceptsPods, Simulation } from "./fit.ts";
-import { type Group, groupOf, type View } from "./view.ts";
+import { findGroup, type Group, type View } from "./view.ts";
 
 const DISABLED = "cluster-autoscaler.kubernetes.io/scale-down-disabled";
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 
 /** Pods that terminate with their node and need no rescheduling. */
-export const staysWithNode = (pod: Pod): boolean => isPodTerminal(pod) || isMirrorPod(pod) || controllerOf(pod)?.kind === "DaemonSet";
+export const staysWithNode = (pod: Pod): boolean => isPodTerminal(pod) || isMirrorPod(pod) || getControllerRef(pod)?.kind === "DaemonSet";
 
 /**
  * Whether a pod can be moved to another node. Pods without a controller, with local storage or in kube-system block scale-down, unless
@@ -16,7 +16,7 @@ export function canMove({ metadata, spec, ...pod }: Pod): boolean {
   const safe = metadata.annotations?.[SAFE];
   if (safe !== undefined) return safe === "true";
   const hasLocalData = spec?.volumes?.some(({ emptyDir, hostPath }) => (emptyDir && emptyDir.medium !== "Memory") || hostPath);
-  return controllerOf({ ...pod, metadata }) !== undefined && !hasLocalData && metadata.namespace !== "kube-system";
+  return getControllerRef({ ...pod, metadata }) !== undefined && !hasLocalData && metadata.namespace !== "kube-system";
 }
 
 /** The ratio of pod requests to the node's allocatable resources, for CPU or memory, whichever is higher. */
@@ -37,7 +37,7 @@ export function unneededNodes(view: View, threshold: number): { node: Node; grou
   const usable = simulation.nodes.filter(({ node }) => acceptsPods(node));
   return usable.flatMap((info) => {
     const { node } = info;
-    const group = groupOf(node, view.groups);
+    const group = findGroup(node, view.groups);
     if (!group || group.target <= group.min || node.metadata.annotations?.[DISABLED] === "true") return [];
     const pods = [...info.pods.values()].map(({ pod }) => pod);
     if (utilization(node, pods) >= threshold) return [];

@@ -1,7 +1,7 @@
-import { controllerOf, findCondition, type Pod } from "@flotilla/api";
+import { findCondition, getControllerRef, type Pod } from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import { acceptsPods, isReady, Simulation } from "./fit.ts";
-import { type Group, groupOf, isMarkedForDeletion, type View } from "./view.ts";
+import { findGroup, type Group, isMarkedForDeletion, type View } from "./view.ts";
 
 export interface ScaleUp {
   group: Group;
@@ -21,7 +21,7 @@ export interface ScaleUpPlan {
 const isUnschedulable = (pod: Pod): boolean =>
   !pod.spec?.nodeName &&
   !pod.metadata.deletionTimestamp &&
-  controllerOf(pod)?.kind !== "DaemonSet" &&
+  getControllerRef(pod)?.kind !== "DaemonSet" &&
   findCondition(pod.status?.conditions, "PodScheduled")?.reason === "Unschedulable";
 
 /**
@@ -33,7 +33,7 @@ export function planScaleUp(view: View): ScaleUpPlan {
   const simulation = Simulation.of(view);
   const usable = simulation.nodes.filter(({ node }) => acceptsPods(node));
   const upcoming = groups.flatMap((group) => {
-    const registered = nodes.filter((node) => groupOf(node, [group]) && (isReady(node) || isMarkedForDeletion(node))).length;
+    const registered = nodes.filter((node) => findGroup(node, [group]) && (isReady(node) || isMarkedForDeletion(node))).length;
     return Array.from({ length: Math.max(0, group.target - registered) }, () => simulation.addNode(group));
   });
   const candidates = [...usable, ...upcoming];

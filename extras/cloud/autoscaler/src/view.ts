@@ -26,5 +26,5 @@ export const TO_BE_DELETED_TAINT = "ToBeDeletedByClusterAutoscaler";
 
 export const isMarkedForDeletion = ({ spec }: Node): boolean => spec?.taints?.some(({ key }) => key === TO_BE_DELETED_TAINT) ?? false;
 
-export const groupOf = ({ spec }: Node, groups: readonly Group[]): Group | undefined =>
+export const findGroup = ({ spec }: Node, groups: readonly Group[]): Group | undefined =>
   groups.find(({ instances }) => spec?.providerID !== undefined && instances.includes(spec.providerID));

@@ -1,6 +1,6 @@
 import { availableParallelism, totalmem } from "node:os";
 import { marshal, type Node } from "@flotilla/api";
-import { CloudError, type Instance, type NodeGroup, providerIdOf, type Zone } from "@flotilla/cloud-api";
+import { CloudError, formatProviderId, type Instance, type NodeGroup, type Zone } from "@flotilla/cloud-api";
 import type { Handlers } from "@flotilla/rpc";
 import { bind, Code, RpcError, type ServiceBinding } from "@flotilla/rpc";
 import {
@@ -73,7 +73,7 @@ async function membersOf(groups: NodeGroups, id: string): Promise<Member[]> {
   const { target } = groups.find(id);
   const members = await groups.members(id);
   const running = members.map((member) => ({
-    id: providerIdOf(member),
+    id: formatProviderId(member),
     status: { instanceState: InstanceStatus_InstanceState.instanceRunning, errorInfo: undefined },
   }));
   const why = groups.failures.get(id);
@@ -103,7 +103,7 @@ function withCodes<H extends Record<string, (request: any) => Promise<unknown>>>
 
 /** A node that has just started may have no providerID yet. */
 const isNodeOf = (node: ExternalGrpcNode | undefined, instance: Instance): boolean =>
-  node !== undefined && (node.providerID ? node.providerID === providerIdOf(instance) : node.name === instance.name);
+  node !== undefined && (node.providerID ? node.providerID === formatProviderId(instance) : node.name === instance.name);
 
 /** Returns the template for a group's next node. */
 export function templateNode({ id, type }: NodeGroup, zone: Zone): Node {

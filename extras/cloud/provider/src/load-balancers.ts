@@ -1,4 +1,4 @@
-import { type AddressRange, familyOf, firstFreeAddress, formatIp, inAddressRange, joinHostPort } from "@flotilla/base";
+import { type AddressRange, firstFreeAddress, formatIp, getIpFamily, inAddressRange, joinHostPort } from "@flotilla/base";
 import { CloudError, type Instance, type LoadBalancer, type LoadBalancerSpec } from "@flotilla/cloud-api";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
 import type { Instances } from "./instances.ts";
@@ -55,7 +55,7 @@ export class LoadBalancers {
   /** Must be called when instances may have been added or removed. */
   async publish(): Promise<void> {
     const instances = await this.deps.instances.list();
-    this.deps.publish(this.list().flatMap((balancer) => rulesOf(balancer, instances, this.config.visible)));
+    this.deps.publish(this.list().flatMap((balancer) => buildRelayRules(balancer, instances, this.config.visible)));
   }
 }
 
@@ -66,7 +66,7 @@ export function chooseAddresses(
   taken: ReadonlySet<string>,
   pool: readonly AddressRange[],
 ): string[] {
-  const ranges = ipFamilies.flatMap((family) => pool.filter(({ first }) => familyOf(formatIp(first)) === family));
+  const ranges = ipFamilies.flatMap((family) => pool.filter(({ first }) => getIpFamily(formatIp(first)) === family));
   if (ranges.length === 0) throw new CloudError("BadRequest", `load balancers have no ${ipFamilies.join(" or ")} addresses`);
   if (requested && taken.has(requested)) throw new CloudError("Conflict", `the address ${requested} belongs to another load balancer`);
   if (requested && !ranges.some((range) => inAddressRange(range, requested))) {
@@ -82,10 +82,10 @@ export function chooseAddresses(
 }
 
 /** Returns the relay rules for a load balancer. Backends use the same IP family as the frontend address. */
-export function rulesOf(balancer: LoadBalancer, instances: readonly Instance[], visible: readonly string[]): LoadBalancerRule[] {
+export function buildRelayRules(balancer: LoadBalancer, instances: readonly Instance[], visible: readonly string[]): LoadBalancerRule[] {
   const members = instances.filter(({ id }) => balancer.instances.includes(id));
   return balancer.addresses.flatMap((address) => {
-    const isSame = (other: string) => familyOf(other) === familyOf(address);
+    const isSame = (other: string) => getIpFamily(other) === getIpFamily(address);
     const targets = members.flatMap(({ addresses }) => addresses.find(isSame) ?? []).sort();
     return balancer.listeners.map(({ protocol, port, instancePort }) => ({
       key: `${protocol} ${joinHostPort(address, port)}`,

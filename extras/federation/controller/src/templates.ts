@@ -1,4 +1,4 @@
-import { apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api";
+import { getApiVersion, type KubeObject, type ResourceType } from "@flotilla/api";
 import { type Informer, type InformerFactory, objectKey, splitKey } from "@flotilla/client";
 import type { ResourceBinding } from "@flotilla/federation-api";
 import type { Kinds } from "./members/kinds.ts";
@@ -38,7 +38,7 @@ export class Templates {
       informer = this.informers.informer(type);
       this.watched.set(name, informer);
       const onEvent = ({ metadata }: KubeObject) => {
-        for (const listener of this.listeners) listener(templateKey({ apiVersion: apiVersionOf(type), kind: type.kind }, metadata));
+        for (const listener of this.listeners) listener(templateKey({ apiVersion: getApiVersion(type), kind: type.kind }, metadata));
       };
       informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
     }
@@ -70,7 +70,7 @@ export class Templates {
 
   keys(): string[] {
     return [...this.watched.values()].flatMap(({ type, lister }) =>
-      lister.list().map(({ metadata }) => templateKey({ apiVersion: apiVersionOf(type), kind: type.kind }, metadata)),
+      lister.list().map(({ metadata }) => templateKey({ apiVersion: getApiVersion(type), kind: type.kind }, metadata)),
     );
   }
 }
@@ -80,4 +80,4 @@ export function parseKey(key: string): { ref: Required<Ref>; meta: { name: strin
   return { ref: { apiVersion, kind }, meta: splitKey(object) };
 }
 
-const nameOf = (type: ResourceType<KubeObject>): string => `${apiVersionOf(type)} ${type.kind}`;
+const nameOf = (type: ResourceType<KubeObject>): string => `${getApiVersion(type)} ${type.kind}`;

@@ -1,5 +1,5 @@
-import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
-import { entriesOf, type Key, type MemberEntry } from "@flotilla/recording";
+import { type ClusterSpec, listControlPlanes } from "@flotilla/cluster-spec";
+import { type Key, listEntries, type MemberEntry } from "@flotilla/recording";
 import { type Channel, Code, RpcError } from "@flotilla/rpc";
 import { MemberService, type RoleReply } from "@flotilla/rpc/control/member";
 import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/etcd";
@@ -64,7 +64,7 @@ export function members({ clock, live, faults, unknown, sinceMs }: Sources & { f
       const before = live.get(key);
       if (before) live.set(key, { ...before, role: "unreachable" });
     }
-    const all = [...entriesOf(live.table, "member")];
+    const all = [...listEntries(live.table, "member")];
     if (all.some(([, { role }]) => role !== "unreachable")) unknown.delete("etcd");
     else unknown.add("etcd");
   };
@@ -74,9 +74,9 @@ export function members({ clock, live, faults, unknown, sinceMs }: Sources & { f
     watchedMs: 150,
     idleMs: 5000,
     poll({ spec }) {
-      const nodes = controlPlanesOf(spec).map(({ name }) => name);
+      const nodes = listControlPlanes(spec).map(({ name }) => name);
       for (const node of nodes) runner.run(node, () => pollMember(node, spec.etcd !== undefined));
-      for (const [key] of [...entriesOf(live.table, "member")]) if (!nodes.includes(key.slice("member/".length))) live.delete(key);
+      for (const [key] of [...listEntries(live.table, "member")]) if (!nodes.includes(key.slice("member/".length))) live.delete(key);
     },
   };
 }

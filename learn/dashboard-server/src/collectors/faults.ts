@@ -1,6 +1,6 @@
 import type { FaultLeases } from "@flotilla/control";
 import { type Component, resolveTarget } from "@flotilla/control";
-import { entriesOf, type FaultEntry, type Key, type LiveTable } from "@flotilla/recording";
+import { type FaultEntry, type Key, type LiveTable, listEntries } from "@flotilla/recording";
 import { type ActiveFault, CloudFault_Kind, type Fault, type NetworkFault, type PodRef, ProcessFault_State } from "@flotilla/rpc/control";
 import type { FaultSet } from "@flotilla/rpc/control/faults";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
@@ -24,7 +24,7 @@ export function faultList({ clock, live, faults }: Sources & { faults: { leases:
         live.set(key, entry);
         if (!before) live.report({ type: "fault-started", at: entry.since, fault: key, action: entry.action, targets: entry.targets });
       }
-      for (const [key] of [...entriesOf(live.table, "fault")]) {
+      for (const [key] of [...listEntries(live.table, "fault")]) {
         if (existing.has(key)) continue;
         live.delete(key);
         live.report({ type: "fault-ended", at: clock.now(), fault: key });
@@ -109,13 +109,13 @@ function etcdAction(faults: FaultSet | undefined): string {
 }
 
 function targetsOf(text: string, live: LiveTable): Key[] {
-  const nodes = [...entriesOf(live.table, "node")].map(([key]) => key.slice("node/".length));
-  const components = [...entriesOf(live.table, "process")].map(([key]): Component => {
+  const nodes = [...listEntries(live.table, "node")].map(([key]) => key.slice("node/".length));
+  const components = [...listEntries(live.table, "process")].map(([key]): Component => {
     const [, node, component] = key.split("/") as [string, string, string];
     return { node, component, name: `${component}-${node}` };
   });
-  const leading = [...entriesOf(live.table, "leader")].map(([key, { node }]) => [key.slice("leader/".length), node]);
-  const etcd = [...entriesOf(live.table, "member")].find(([, { role }]) => role === "leader")?.[0].slice("member/".length);
+  const leading = [...listEntries(live.table, "leader")].map(([key, { node }]) => [key.slice("leader/".length), node]);
+  const etcd = [...listEntries(live.table, "member")].find(([, { role }]) => role === "leader")?.[0].slice("member/".length);
   const target = resolveTarget(text, nodes, components, { ...Object.fromEntries(leading), ...(etcd ? { etcd } : {}) });
   if (target.kind === "node") return [`node/${target.name}`];
   return target.kind === "components" ? target.components.map(({ node, component }): Key => `process/${node}/${component}`) : [];

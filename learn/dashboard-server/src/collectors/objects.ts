@@ -1,4 +1,4 @@
-import { entriesOf } from "@flotilla/recording";
+import { listEntries } from "@flotilla/recording";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 import { ingresses } from "../objects/ingresses.ts";
 import { nodes } from "../objects/nodes.ts";
@@ -51,11 +51,11 @@ export function objects(sources: Sources): Collector<AnyCluster> {
   };
 
   function pausedServers(): string[] {
-    return [...entriesOf(live.table, "process")].flatMap(([key, { state }]) =>
+    return [...listEntries(live.table, "process")].flatMap(([key, { state }]) =>
       state === "paused" && key.endsWith("/kube-apiserver") ? [key] : [],
     );
   }
   function networkFaults(): string[] {
-    return [...entriesOf(live.table, "fault")].flatMap(([key, { kind }]) => (kind === "network" ? [key] : []));
+    return [...listEntries(live.table, "fault")].flatMap(([key, { kind }]) => (kind === "network" ? [key] : []));
   }
 }

@@ -1,6 +1,6 @@
 import { type ApiError, apiError, isApiError, type KubeObject } from "@flotilla/api";
 import type { ApiServer } from "./api-server.ts";
-import { resourceOf, typeOf } from "./kinds.ts";
+import { formatResource, resolveResourceType } from "./kinds.ts";
 
 /**
  * Applies objects in order. As with kubectl, a rejected object doesn't stop the others, and the request can be retried.
@@ -9,7 +9,7 @@ import { resourceOf, typeOf } from "./kinds.ts";
  */
 export async function apply(api: ApiServer, objects: readonly KubeObject[]): Promise<string> {
   const served = await api.kinds();
-  const types = objects.map((object) => typeOf(object, served));
+  const types = objects.map((object) => resolveResourceType(object, served));
   const done: string[] = [];
   const rejected: ApiError[] = [];
   for (const [at, object] of objects.entries()) {
@@ -17,7 +17,7 @@ export async function apply(api: ApiServer, objects: readonly KubeObject[]): Pro
     const namespace = type.namespaced ? (object.metadata?.namespace ?? "default") : undefined;
     try {
       const { metadata } = await api.apply(type, { ...object, metadata: { ...object.metadata, ...(namespace && { namespace }) } });
-      done.push(`${resourceOf({ ...type, resource: type.kind.toLowerCase() })}/${metadata.name} applied`);
+      done.push(`${formatResource({ ...type, resource: type.kind.toLowerCase() })}/${metadata.name} applied`);
     } catch (error) {
       if (!isApiError(error)) throw error;
       rejected.push(error);

@@ -4,7 +4,7 @@ import { applyMergePatch, createMergePatch } from "@flotilla/api/patch/merge-pat
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Problem } from "@flotilla/recording";
 import type { ApiServer } from "./api-server.ts";
-import { resourceOf, typeOf } from "./kinds.ts";
+import { formatResource, resolveResourceType } from "./kinds.ts";
 
 /** Maximum attempts when concurrent status updates cause conflicts. */
 const ATTEMPTS = 5;
@@ -35,10 +35,10 @@ export async function edit(api: ApiServer, before: KubeObject, after: KubeObject
   const identity = ({ apiVersion, kind, metadata }: KubeObject) => [apiVersion, kind, metadata?.namespace, metadata?.name];
   if (!jsonEqual(identity(before), identity(after)))
     throw new UsageError("apiVersion, kind, namespace and name of an object can't be changed");
-  const type = typeOf(before, await api.kinds());
+  const type = resolveResourceType(before, await api.kinds());
   const { namespace, name } = before.metadata;
-  const command = `kubectl edit ${resourceOf(type)} ${name}${namespace ? ` -n ${namespace}` : ""}`;
-  const subject = `${resourceOf({ ...type, resource: type.kind.toLowerCase() })}/${name}`;
+  const command = `kubectl edit ${formatResource(type)} ${name}${namespace ? ` -n ${namespace}` : ""}`;
+  const subject = `${formatResource({ ...type, resource: type.kind.toLowerCase() })}/${name}`;
   if (jsonEqual(before, after)) return { command, message: `${subject}: nothing was changed` };
   let desired = after;
   for (let attempt = 1; ; attempt++) {

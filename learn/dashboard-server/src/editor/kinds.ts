@@ -1,19 +1,19 @@
-import { apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api";
+import { getApiVersion, type KubeObject, type ResourceType } from "@flotilla/api";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ObjectKind } from "@flotilla/recording";
 
-const nameOf = (type: ResourceType<unknown>): string => `${apiVersionOf(type)}/${type.resource}`;
+const nameOf = (type: ResourceType<unknown>): string => `${getApiVersion(type)}/${type.resource}`;
 /** "deployments.apps", as kubectl writes it. */
-export const resourceOf = ({ resource, group }: ResourceType<unknown>): string => [resource, group].filter(Boolean).join(".");
+export const formatResource = ({ resource, group }: ResourceType<unknown>): string => [resource, group].filter(Boolean).join(".");
 
 /** Returns the listable kinds, each in its group's preferred version. */
 export function listedKinds(served: readonly ServedKind[]): ObjectKind[] {
   const kinds = new Map<string, ObjectKind>();
   for (const type of served) {
     const { kind, group, namespaced, verbs } = type;
-    if (kinds.has(resourceOf(type)) || !verbs.includes("list") || !verbs.includes("get")) continue;
-    kinds.set(resourceOf(type), { type: nameOf(type), kind, group, namespaced });
+    if (kinds.has(formatResource(type)) || !verbs.includes("list") || !verbs.includes("get")) continue;
+    kinds.set(formatResource(type), { type: nameOf(type), kind, group, namespaced });
   }
   return [...kinds.values()].sort((a, b) => (a.kind < b.kind ? -1 : 1));
 }
@@ -34,8 +34,8 @@ export function typeNamed(text: string): ResourceType<unknown> {
  * Maps an object's apiVersion and kind to its resource.
  * @throws UsageError with kubectl's message if there is none
  */
-export function typeOf({ apiVersion, kind }: KubeObject, served: readonly ServedKind[]): ResourceType<unknown> {
-  const found = served.find((type) => type.kind === kind && apiVersionOf(type) === apiVersion && type.verbs.includes("get"));
+export function resolveResourceType({ apiVersion, kind }: KubeObject, served: readonly ServedKind[]): ResourceType<unknown> {
+  const found = served.find((type) => type.kind === kind && getApiVersion(type) === apiVersion && type.verbs.includes("get"));
   if (!found) throw new UsageError(`no matches for kind "${kind}" in version "${apiVersion}"`);
   return found;
 }

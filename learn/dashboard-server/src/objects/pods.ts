@@ -1,4 +1,4 @@
-import { controllerOf, isConditionTrue, type Pod, Pods } from "@flotilla/api";
+import { getControllerRef, isConditionTrue, type Pod, Pods } from "@flotilla/api";
 import { summarizePod } from "@flotilla/api/kinds/core/pod/columns.ts";
 import { type ClusterEvent, type Key, type PodEntry, podHealth } from "@flotilla/recording";
 import type { Sources } from "../collector.ts";
@@ -70,7 +70,7 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
 
 /** Returns the workload of a pod. The pods of a Deployment belong to a ReplicaSet whose name ends in the hash of the template. */
 function ownerOf(pod: Pod): Key<"workload"> | undefined {
-  const owner = controllerOf(pod);
+  const owner = getControllerRef(pod);
   if (!owner) return undefined;
   const hash = pod.metadata.labels?.["pod-template-hash"];
   const isReplicaSet = owner.kind === "ReplicaSet";
@@ -82,7 +82,7 @@ function ownerOf(pod: Pod): Key<"workload"> | undefined {
 export function podState(pod: Pod, nowMs: number): PodState {
   const { status, restarts } = summarizePod(pod, nowMs);
   const owner = ownerOf(pod);
-  const controller = controllerOf(pod);
+  const controller = getControllerRef(pod);
   const addresses = pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []);
   const entry: PodEntry = {
     node: pod.spec?.nodeName ?? "",

@@ -1,4 +1,4 @@
-import { controllerOf, type ReplicaSet, ReplicaSets } from "@flotilla/api";
+import { getControllerRef, type ReplicaSet, ReplicaSets } from "@flotilla/api";
 import type { Key } from "@flotilla/recording";
 import type { Sources } from "../collector.ts";
 import type { ObjectView } from "./view.ts";
@@ -15,7 +15,7 @@ export function replicaSets({ live }: Sources): ObjectView<ReplicaSet> {
     set(object, at, isInitial) {
       const { metadata, spec, status } = object;
       const key = keyOf(object);
-      const controller = controllerOf(object);
+      const controller = getControllerRef(object);
       const owner: { owner?: Key<"workload"> } = controller
         ? { owner: `workload/${metadata.namespace}/${controller.kind}/${controller.name}` }
         : {};

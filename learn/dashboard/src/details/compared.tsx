@@ -1,7 +1,7 @@
 import { useComputed } from "@preact/signals";
 import { useDashboard, useSettings, useTexts } from "../state/context.ts";
-import { nameOf } from "../text/names.ts";
-import { differencesOf } from "./differences.ts";
+import { getDisplayName } from "../text/names.ts";
+import { findDifferences } from "./differences.ts";
 
 const LIMIT = 200;
 
@@ -15,7 +15,7 @@ export function Compared() {
     if (!compared) return undefined;
     const earlier = (dashboard.comparedTime.value ?? 0) <= (dashboard.selectedTime.value ?? Number.POSITIVE_INFINITY);
     const [before, after] = earlier ? [compared, dashboard.table.value] : [dashboard.table.value, compared];
-    return differencesOf(before, after, settings.texts.value);
+    return findDifferences(before, after, settings.texts.value);
   }).value;
   if (!differences) return null;
   return (
@@ -26,7 +26,7 @@ export function Compared() {
         {differences.slice(0, LIMIT).map(({ key, kind, changes }) => (
           <li key={key}>
             <button type="button" onClick={() => (dashboard.selected.value = key)}>
-              <strong>{nameOf(key, texts)}</strong>{" "}
+              <strong>{getDisplayName(key, texts)}</strong>{" "}
               {kind === "changed"
                 ? changes.map(({ label, before, after }) => <small key={label}>{`${label}: ${before} → ${after} `}</small>)
                 : kind === "new"

@@ -1,4 +1,4 @@
-import { type Key, type NodeEntry, type PodEntry, typeOf } from "@flotilla/recording";
+import { getEntryType, type Key, type NodeEntry, type PodEntry } from "@flotilla/recording";
 import { LazyDrills } from "../drills/lazy-drills.tsx";
 import { Experiments } from "../experiments/experiments.tsx";
 import { FaultButtons } from "../faults/fault-buttons.tsx";
@@ -11,13 +11,13 @@ import { PanelHeader } from "../panel/panel-header.tsx";
 import { ShareLink } from "../share/share-link.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import type { Panel, Selected } from "../state/dashboard.ts";
-import { nameOf, partsOf } from "../text/names.ts";
+import { getDisplayName, splitKey } from "../text/names.ts";
 import { Why } from "../why/why.tsx";
 import { Compared } from "./compared.tsx";
 import { Events } from "./events.tsx";
-import { factsOf } from "./facts.ts";
+import { buildFacts } from "./facts.ts";
 import { Links } from "./links.tsx";
-import { objectOf } from "./object-of.ts";
+import { findObjectRef } from "./object-of.ts";
 import { ObjectText } from "./object-text.tsx";
 import { Overview } from "./overview.tsx";
 import { PodList } from "./pod-list.tsx";
@@ -57,8 +57,8 @@ function SelectionDetails({ selected }: { selected: Selected }) {
   const { details, nodes } = texts;
   const [type, a = "", b = ""] = selected.split("/");
   const key = type === "link" ? undefined : (selected as Key);
-  const object = key && objectOf(key);
-  const facts = key ? factsOf(key, dashboard.table.value, texts) : [];
+  const object = key && findObjectRef(key);
+  const facts = key ? buildFacts(key, dashboard.table.value, texts) : [];
   const table = dashboard.table.value;
   const node = type === "pod" ? (table.get(selected as Key) as PodEntry | undefined)?.node : a;
   // Nothing runs on a hollow node, so neither it nor its pods have a shell.
@@ -66,7 +66,7 @@ function SelectionDetails({ selected }: { selected: Selected }) {
   const hasShell = (type === "node" || type === "pod") && !isHollow && dashboard.selectedTime.value === undefined;
   return (
     <>
-      <PanelHeader title={key ? nameOf(key, texts) : nodes.link(a, b)} close={() => (dashboard.selected.value = undefined)} />
+      <PanelHeader title={key ? getDisplayName(key, texts) : nodes.link(a, b)} close={() => (dashboard.selected.value = undefined)} />
       {key && facts.length === 0 && <p class="note">{details.notFound}</p>}
       <FaultButtons selected={selected} />
       {facts.length > 0 && (
@@ -85,7 +85,7 @@ function SelectionDetails({ selected }: { selected: Selected }) {
       {type === "node" && !dashboard.isLocked.value && <Links node={a} />}
       {object && <Why of={object} />}
       {key && <ObjectText of={key} />}
-      {key && WITH_LOGS.includes(typeOf(key)) && (
+      {key && WITH_LOGS.includes(getEntryType(key)) && (
         <TextOf title={details.logs} of={key} load={() => dashboard.requests.logs(logKey(key))} none={details.noLogs} />
       )}
       <Events selected={selected} />
@@ -94,7 +94,7 @@ function SelectionDetails({ selected }: { selected: Selected }) {
 }
 
 /** An etcd member's log is that of its process. */
-const logKey = (key: Key): Key => (typeOf(key) === "member" ? `process/${partsOf(key)[0]}/etcd` : key);
+const logKey = (key: Key): Key => (getEntryType(key) === "member" ? `process/${splitKey(key)[0]}/etcd` : key);
 
 function ShellButton({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key, MemberEntry, PodEntry } from "@flotilla/recording";
 import { en } from "../text/en.ts";
-import { differencesOf } from "./differences.ts";
+import { findDifferences } from "./differences.ts";
 
 const pod = (node: string): PodEntry => ({ node, status: "Running", ready: true, restarts: 0, createdAt: 0 });
 const member = (role: MemberEntry["role"], last: number): MemberEntry => ({
@@ -16,7 +16,7 @@ const member = (role: MemberEntry["role"], last: number): MemberEntry => ({
   dbBytes: 1,
 });
 
-test("differencesOf reports added, removed and changed entries, and ignores volatile fields", () => {
+test("findDifferences reports added, removed and changed entries, and ignores volatile fields", () => {
   const before = new Map<Key, Entry>([
     ["pod/default/a", pod("w1")],
     ["pod/default/b", pod("w1")],
@@ -30,7 +30,7 @@ test("differencesOf reports added, removed and changed entries, and ignores vola
     ["member/cp2", member("follower", 9)],
   ]);
   assert.deepEqual(
-    differencesOf(before, after, en).map(({ key, kind, changes }) => [
+    findDifferences(before, after, en).map(({ key, kind, changes }) => [
       key,
       kind,
       ...changes.map((c) => `${c.label}: ${c.before} → ${c.after}`),
@@ -42,5 +42,5 @@ test("differencesOf reports added, removed and changed entries, and ignores vola
       ["pod/default/c", "new"],
     ],
   );
-  assert.deepEqual(differencesOf(before, new Map(before), en), []);
+  assert.deepEqual(findDifferences(before, new Map(before), en), []);
 });

@@ -1,6 +1,6 @@
-import { type Entry, type Key, type Table, typeOf } from "@flotilla/recording";
+import { type Entry, getEntryType, type Key, type Table } from "@flotilla/recording";
 import type { Texts } from "../text/en.ts";
-import { type Fact, factsOf } from "./facts.ts";
+import { buildFacts, type Fact } from "./facts.ts";
 
 export interface Difference {
   key: Key;
@@ -15,15 +15,15 @@ const VOLATILE_TYPES: string[] = ["traffic", "connections", "cluster"];
 const VOLATILE_FACTS: (keyof Texts["facts"])[] = ["last", "committed", "applied", "revision", "size", "cpu", "memory", "hits"];
 
 /** Returns the entries that differ between two tables. */
-export function differencesOf(before: Table, after: Table, texts: Texts): Difference[] {
+export function findDifferences(before: Table, after: Table, texts: Texts): Difference[] {
   const volatile = new Set(VOLATILE_FACTS.map((name) => texts.facts[name]));
   const facts = (key: Key, table: Table) =>
-    new Map<string, string>(factsOf(key, table, texts).filter(([label]: Fact) => !volatile.has(label)));
+    new Map<string, string>(buildFacts(key, table, texts).filter(([label]: Fact) => !volatile.has(label)));
   const found: Difference[] = [];
   for (const key of new Set([...before.keys(), ...after.keys()])) {
     const old = before.get(key);
     const fresh = after.get(key);
-    if (VOLATILE_TYPES.includes(typeOf(key)) || sameEntry(old, fresh)) continue;
+    if (VOLATILE_TYPES.includes(getEntryType(key)) || sameEntry(old, fresh)) continue;
     if (!old || !fresh) {
       found.push({ key, kind: old ? "gone" : "new", changes: [] });
       continue;

@@ -1,16 +1,16 @@
-import { type Entry, type EntryTypes, type Key, type Table, typeOf } from "@flotilla/recording";
+import { type Entry, type EntryTypes, getEntryType, type Key, type Table } from "@flotilla/recording";
 import { byteSize, clockTime } from "../text/clock-time.ts";
 import type { Texts } from "../text/en.ts";
-import { innerNameOf } from "../text/names.ts";
+import { getInnerName } from "../text/names.ts";
 
 export type Fact = [label: string, value: string];
 
 /** Returns an entry's fields as localized label and value pairs. Omits unknown values. */
-export function factsOf(key: Key, table: Table, texts: Texts): Fact[] {
+export function buildFacts(key: Key, table: Table, texts: Texts): Fact[] {
   const entry = table.get(key);
   if (!entry) return [];
   // The key's type determines the entry's type.
-  const rows = (FACTS[typeOf(key)] as (entry: Entry, texts: Texts) => [keyof Texts["facts"], unknown][])(entry, texts);
+  const rows = (FACTS[getEntryType(key)] as (entry: Entry, texts: Texts) => [keyof Texts["facts"], unknown][])(entry, texts);
   return rows.flatMap(([label, value]): Fact[] =>
     value === undefined || value === "" ? [] : [[texts.facts[label], formatValue(value, texts)]],
   );
@@ -19,7 +19,7 @@ export function factsOf(key: Key, table: Table, texts: Texts): Fact[] {
 function formatValue(value: unknown, texts: Texts): string {
   if (typeof value === "boolean") return value ? texts.facts.yes : texts.facts.no;
   if (typeof value === "number") return value.toLocaleString(texts.locale);
-  if (Array.isArray(value)) return value.length > 0 ? texts.list(value.map((key) => innerNameOf(String(key), texts))) : texts.facts.none;
+  if (Array.isArray(value)) return value.length > 0 ? texts.list(value.map((key) => getInnerName(String(key), texts))) : texts.facts.none;
   return String(value);
 }
 
@@ -80,7 +80,7 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["node", e.node],
     ["address", e.addresses?.join(", ")],
     ["restarts", e.restarts],
-    ["owner", e.owner && innerNameOf(e.owner, t)],
+    ["owner", e.owner && getInnerName(e.owner, t)],
     ["created", clockTime(e.createdAt, t.locale)],
   ],
   workload: (e) => [
@@ -92,7 +92,7 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["desired", e.desired],
     ["ready", e.ready],
     ["revision", e.revision || undefined],
-    ["owner", e.owner && innerNameOf(e.owner, t)],
+    ["owner", e.owner && getInnerName(e.owner, t)],
   ],
   unlisted: () => [],
   connections: () => [],

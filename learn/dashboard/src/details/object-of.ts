@@ -8,7 +8,7 @@ const WORKLOADS: Record<string, string> = {
 };
 
 /** Returns the Kubernetes object behind an entry, if any. Processes, for example, have none. */
-export function objectOf(key: Key): ObjectRef | undefined {
+export function findObjectRef(key: Key): ObjectRef | undefined {
   const [type, first = "", second = "", third = ""] = key.split("/");
   switch (type) {
     case "node":

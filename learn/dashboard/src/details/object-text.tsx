@@ -1,13 +1,13 @@
-import { type Key, typeOf } from "@flotilla/recording";
+import { getEntryType, type Key } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
-import { objectOf } from "./object-of.ts";
+import { findObjectRef } from "./object-of.ts";
 import { TextOf } from "./text-of.tsx";
 
 /** The selection's Kubernetes object at the displayed time. Editable in the live view. */
 export function ObjectText({ of }: { of: Key }) {
   const dashboard = useDashboard();
   const { details } = useTexts();
-  const object = objectOf(of);
+  const object = findObjectRef(of);
   if (!object) return null;
   const selectedTime = dashboard.selectedTime.value;
   const edit = () => {
@@ -18,7 +18,7 @@ export function ObjectText({ of }: { of: Key }) {
   const load = async () => {
     const [found, { stringify }] = await Promise.all([dashboard.requests.object(of, selectedTime), import("yaml")]);
     // Hollow nodes aren't recorded.
-    if (found === undefined && selectedTime === undefined && typeOf(of) === "node") return dashboard.requests.yaml(object, false);
+    if (found === undefined && selectedTime === undefined && getEntryType(of) === "node") return dashboard.requests.yaml(object, false);
     return stringify(found);
   };
   return (

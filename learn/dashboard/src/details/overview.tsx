@@ -1,11 +1,11 @@
-import { entriesOf } from "@flotilla/recording";
+import { listEntries } from "@flotilla/recording";
 import { nonBreaking } from "../incidents/non-breaking.tsx";
 import { incidentSentences } from "../incidents/sentences.ts";
 import { Served } from "../open/open-links.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { hasRaftTraces } from "../state/fleet.ts";
 import { clockTime } from "../text/clock-time.ts";
-import { innerNameOf } from "../text/names.ts";
+import { getInnerName } from "../text/names.ts";
 
 const LIMIT = 30;
 /** A process exit may be noticed this long after the election that it caused has begun. */
@@ -30,10 +30,10 @@ export function Overview() {
   const dashboard = useDashboard();
   const texts = useTexts();
   const { details } = texts;
-  const faults = [...entriesOf(dashboard.table.value, "fault")];
+  const faults = [...listEntries(dashboard.table.value, "fault")];
   const targets = new Set(faults.flatMap(([, fault]) => fault.targets));
   // A fault's own item stands for its hollow nodes, which may be a whole zone.
-  const off = [...entriesOf(dashboard.table.value, "node")]
+  const off = [...listEntries(dashboard.table.value, "node")]
     .filter(([key, { state, pool }]) => (state === "dead" || state === "stopped") && !(pool && targets.has(key)))
     .slice(0, LIMIT);
   const incidents = dashboard.incidents.value.slice(-LIMIT).reverse();
@@ -48,10 +48,14 @@ export function Overview() {
             {off.map(([key]) => (
               <li key={key}>
                 <span>
-                  <strong>{details.poweredOff}</strong> {innerNameOf(key, texts)}
+                  <strong>{details.poweredOff}</strong> {getInnerName(key, texts)}
                 </span>
                 {live && (
-                  <button type="button" class="restore" onClick={() => dashboard.act({ action: "start", target: innerNameOf(key, texts) })}>
+                  <button
+                    type="button"
+                    class="restore"
+                    onClick={() => dashboard.act({ action: "start", target: getInnerName(key, texts) })}
+                  >
                     {texts.actions.start}
                   </button>
                 )}
@@ -63,7 +67,7 @@ export function Overview() {
                   <strong>{fault.action}</strong>{" "}
                   {texts.list(
                     fault.targets.length > 0
-                      ? fault.targets.map((target) => innerNameOf(target, texts))
+                      ? fault.targets.map((target) => getInnerName(target, texts))
                       : [...new Set(fault.flows?.flatMap(({ from, to }) => [from, to]).filter(Boolean))],
                   )}
                   <small>

@@ -1,6 +1,6 @@
 import { useDashboard, useTexts } from "../state/context.ts";
 import { countUnlisted } from "../state/fleet.ts";
-import { partsOf } from "../text/names.ts";
+import { splitKey } from "../text/names.ts";
 
 /** A node's pods by name. In a large cluster, this makes them accessible to keyboard and screen reader users. */
 export function PodList({ node }: { node: string }) {
@@ -16,7 +16,7 @@ export function PodList({ node }: { node: string }) {
         {pods.map(({ key, entry }) => (
           <li key={key}>
             <button type="button" onClick={() => (dashboard.selected.value = key)}>
-              {partsOf(key)[1]} <small>{entry.status}</small>
+              {splitKey(key)[1]} <small>{entry.status}</small>
             </button>
           </li>
         ))}

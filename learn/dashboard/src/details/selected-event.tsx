@@ -3,7 +3,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { componentOfStep } from "../state/trace.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { eventSentence } from "../text/event-sentence.ts";
-import { nameOf } from "../text/names.ts";
+import { getDisplayName } from "../text/names.ts";
 
 /** How long each component is highlighted while a trace is replayed. */
 const STEP_MS = 700;
@@ -61,7 +61,7 @@ export function SelectedEvent() {
                 <i style={{ marginLeft: `${((step.at - first) / totalMs) * 100}%` }} />
                 <b>{previous ? `+${texts.duration(step.at - previous.at)}` : ""}</b>
                 <span>
-                  {nameOf(step.subject, texts)} {texts.steps[step.what]}
+                  {getDisplayName(step.subject, texts)} {texts.steps[step.what]}
                   {step.node && <small> {step.node}</small>}
                 </span>
               </li>

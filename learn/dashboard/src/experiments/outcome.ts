@@ -7,7 +7,7 @@ export interface Outcome {
 }
 
 /** Reads what `flotilla chaos run` prints: a line "NAME: DESCRIPTION" first, and at the end the verdict and the path of the report. */
-export function outcomeOf(text: string): Outcome {
+export function parseOutcome(text: string): Outcome {
   const verdict = /^(PASSED|FAILED|INCONCLUSIVE|ABORTED)(?:$|: )/m.exec(text)?.[1]?.toLowerCase();
   const report = /^Report: .*?([^/\n]+)$/m.exec(text)?.[1];
   return { name: text.replace(/[:\n].*/s, ""), ...(verdict && { verdict }), ...(report && { report }) };

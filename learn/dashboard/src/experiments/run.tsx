@@ -2,7 +2,7 @@ import type { ExperimentRun } from "@flotilla/recording";
 import { useEffect, useRef } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { LiveReport } from "./live-report.tsx";
-import { outcomeOf } from "./outcome.ts";
+import { parseOutcome } from "./outcome.ts";
 import { ReportLink, Verdict } from "./reports.tsx";
 
 /** The running or most recent experiment: its output so far, then its verdict. */
@@ -19,7 +19,7 @@ export function Run({ run: { running, text, view } }: { run: ExperimentRun }) {
     if (output.current) output.current.scrollTop = output.current.scrollHeight;
   }, [text]);
   if (!running && !text) return null;
-  const { name, verdict, report } = outcomeOf(text);
+  const { name, verdict, report } = parseOutcome(text);
   return (
     <section class="run" ref={section}>
       <h3>

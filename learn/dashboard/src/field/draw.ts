@@ -1,7 +1,7 @@
 import type { PodHealth } from "@flotilla/recording";
 import type { Selected } from "../state/dashboard.ts";
 import { countPods, isHealthy, isPodSelected, type NodeView, podState } from "../state/fleet.ts";
-import { type GridLayout, heightOf, nodeAt, type Point, podAt } from "./layout.ts";
+import { computeHeight, type GridLayout, nodeAt, type Point, podAt } from "./layout.ts";
 
 interface Pen {
   context: CanvasRenderingContext2D;
@@ -21,7 +21,7 @@ export function drawGrid(
   if (!context) return;
   const scale = devicePixelRatio;
   canvas.width = canvas.clientWidth * scale;
-  canvas.height = heightOf(layout, nodes.length) * scale;
+  canvas.height = computeHeight(layout, nodes.length) * scale;
   context.scale(scale, scale);
   const style = getComputedStyle(canvas);
   const color = (name: string) => style.getPropertyValue(`--${name}`);

@@ -2,9 +2,9 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { useMedia } from "../layout/use-media.ts";
 import { useDashboard, useSettings, useTexts } from "../state/context.ts";
 import { countPods, isHealthy, type NodeView } from "../state/fleet.ts";
-import { partsOf } from "../text/names.ts";
+import { splitKey } from "../text/names.ts";
 import { drawGrid } from "./draw.ts";
-import { type GridLayout, gridLayout, heightOf, hitAt } from "./layout.ts";
+import { computeHeight, type GridLayout, gridLayout, hitAt } from "./layout.ts";
 
 const MIN_ZONE_WIDTH_PX = 160;
 const ZONE_GAP_PX = 12;
@@ -82,7 +82,7 @@ function ZoneGrid({ nodes, layout, label }: { nodes: readonly NodeView[]; layout
   return (
     <canvas
       ref={canvas}
-      style={{ height: `${heightOf(layout, nodes.length)}px` }}
+      style={{ height: `${computeHeight(layout, nodes.length)}px` }}
       tabIndex={0}
       role="slider"
       aria-valuemin={1}
@@ -93,7 +93,7 @@ function ZoneGrid({ nodes, layout, label }: { nodes: readonly NodeView[]; layout
       title={tooltip}
       onPointerMove={(event) => {
         const { node, pod } = find(event);
-        if (node && pod) setTooltip(`${node.name} · ${partsOf(pod.key)[1]}: ${pod.entry.status}`);
+        if (node && pod) setTooltip(`${node.name} · ${splitKey(pod.key)[1]}: ${pod.entry.status}`);
         else setTooltip(node ? describe(node) : "");
       }}
       onClick={(event) => {

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { gridLayout, heightOf, hitAt, nodeAt, podAt } from "./layout.ts";
+import { computeHeight, gridLayout, hitAt, nodeAt, podAt } from "./layout.ts";
 
 test("1,000 nodes with 10,000 pods fit on a screen", () => {
   const layout = gridLayout({ nodes: 1000, maxPods: 16, widthPx: 1000, heightPx: 700 });
-  assert.ok(heightOf(layout, 1000) <= 700, `${heightOf(layout, 1000)} px high`);
+  assert.ok(computeHeight(layout, 1000) <= 700, `${computeHeight(layout, 1000)} px high`);
   assert.ok(layout.podPx >= 4, `pods of ${layout.podPx} px`);
 });
 
 test("a zone of 1,000 nodes fits into a fifth of a screen as tiles", () => {
   const layout = gridLayout({ nodes: 1000, maxPods: 10, widthPx: 164, heightPx: 320 });
-  assert.ok(heightOf(layout, 1000) <= 160);
+  assert.ok(computeHeight(layout, 1000) <= 160);
   const { x, y } = nodeAt(layout, 999);
   assert.deepEqual(hitAt(layout, { x: x + 3, y: y + 3 }), { node: 999 });
 });

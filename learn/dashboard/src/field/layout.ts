@@ -39,12 +39,13 @@ export function gridLayout(options: { nodes: number; maxPods: number; widthPx: n
   });
   const tiles = TILE_SIZES_PX.map((side) => withColumns({ podPx: 0, widthPx: side, heightPx: side, namePx: 0, gapPx: TILE_GAP_PX }));
   const fitting = (layouts: GridLayout[], share: number) =>
-    layouts.find((layout) => heightOf(layout, options.nodes) <= options.heightPx * share);
+    layouts.find((layout) => computeHeight(layout, options.nodes) <= options.heightPx * share);
   return fitting(withPods, 1) ?? fitting(withPods.slice(-1), 1.5) ?? fitting(tiles, 0.5) ?? tiles.at(-1)!;
 }
 
 /** The height of this many nodes, in pixels. */
-export const heightOf = (layout: GridLayout, nodes: number): number => Math.ceil(nodes / layout.columns) * (layout.heightPx + layout.gapPx);
+export const computeHeight = (layout: GridLayout, nodes: number): number =>
+  Math.ceil(nodes / layout.columns) * (layout.heightPx + layout.gapPx);
 
 export interface Point {
   x: number;

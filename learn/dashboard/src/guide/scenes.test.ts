@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key, Table } from "@flotilla/recording";
-import { fleetOf } from "../state/fleet.ts";
+import { buildFleet } from "../state/fleet.ts";
 import type { Requests } from "../state/requests.ts";
-import { rolesOf, runStep, STEPS } from "./scenes.ts";
+import { getRoles, runStep, STEPS } from "./scenes.ts";
 
 /** Three control plane nodes: which are stopped, which is the leader, and which is partitioned. */
 function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut?: string }) {
@@ -14,7 +14,7 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
     table.set(`member/${name}`, { ...member, role: name === leader ? "leader" : "follower" } as Entry);
   }
   if (cut) table.set("fault/1", { action: "cut", targets: [`node/${cut}`], since: 0, hits: 1 } as unknown as Entry);
-  return fleetOf(table as Table);
+  return buildFleet(table as Table);
 }
 
 /** Returns the requests that a step sends. */
@@ -30,7 +30,7 @@ async function requestsFor(
     inject: async ({ targets }: { targets: string[] }) => void calls.push(`cut ${targets.join(" ")}`),
   } as unknown as Requests;
   const now = fleet(options);
-  await runStep(STEPS.find((step) => step.name === name)!, now, rolesOf(now, isolated), requests);
+  await runStep(STEPS.find((step) => step.name === name)!, now, getRoles(now, isolated), requests);
   return calls;
 }
 
@@ -45,7 +45,7 @@ test("each step reconciles the cluster to its desired state, regardless of the p
 
 test("a step is complete when the cluster reaches the expected state", () => {
   const isShown = (name: string, options: Parameters<typeof fleet>[0], before: Parameters<typeof fleet>[0], isolated?: string) =>
-    STEPS.find((step) => step.name === name)!.isShown(fleet(options), rolesOf(fleet(before), isolated));
+    STEPS.find((step) => step.name === name)!.isShown(fleet(options), getRoles(fleet(before), isolated));
   assert.ok(!isShown("one", { off: ["cp1"] }, { leader: "cp1" }));
   assert.ok(isShown("one", { off: ["cp1"], leader: "cp3" }, { leader: "cp1" }));
   assert.ok(!isShown("two", { off: ["cp1", "cp2"], leader: "cp3" }, { leader: "cp3" }));

@@ -41,7 +41,7 @@ const isRunning = ({ entry }: NodeView) => entry.state === "running";
 const namesOf = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => name);
 
 /** @param isolated the node that was isolated in an earlier step */
-export function rolesOf(fleet: Fleet, isolated = ""): Roles {
+export function getRoles(fleet: Fleet, isolated = ""): Roles {
   const running = fleet.controlPlanes.filter(isRunning).map(({ name }) => name);
   const leader = fleet.leader ?? running[0] ?? "";
   return { leader, other: running.find((name) => name !== leader && name !== isolated) ?? "", isolated };

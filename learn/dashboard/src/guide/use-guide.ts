@@ -1,8 +1,8 @@
-import { entriesOf } from "@flotilla/recording";
+import { listEntries } from "@flotilla/recording";
 import { useEffect, useState } from "preact/hooks";
 import { useDashboard } from "../state/context.ts";
 import type { Roles } from "../text/guide-en.ts";
-import { rolesOf, runStep, STEPS, type Step } from "./scenes.ts";
+import { getRoles, runStep, STEPS, type Step } from "./scenes.ts";
 
 /** A step that was run, with the nodes' roles before and after. */
 interface StepRun {
@@ -33,14 +33,14 @@ export function useGuide(): GuideState {
   const [played, setPlayed] = useState<StepRun>();
   const fleet = dashboard.fleet.value;
   const step = STEPS[at]!;
-  const roles = played?.before ?? rolesOf(fleet, isolated);
-  const [cluster] = [...entriesOf(dashboard.table.value, "cluster")].map(([, entry]) => entry);
+  const roles = played?.before ?? getRoles(fleet, isolated);
+  const [cluster] = [...listEntries(dashboard.table.value, "cluster")].map(([, entry]) => entry);
   // After nodes are started, wait until the cluster responds again, except in the step that has no quorum.
   const isResponsive = step.name === "two" || cluster?.unknown.length === 0;
   const isComplete =
     dashboard.selectedTime.value === undefined && played !== undefined && !played.after && isResponsive && step.isShown(fleet, roles);
   useEffect(() => {
-    if (isComplete) setPlayed({ ...played, after: rolesOf(fleet, roles.isolated) });
+    if (isComplete) setPlayed({ ...played, after: getRoles(fleet, roles.isolated) });
   }, [isComplete]);
   return {
     at,

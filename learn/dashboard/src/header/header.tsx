@@ -1,4 +1,4 @@
-import { entriesOf } from "@flotilla/recording";
+import { listEntries } from "@flotilla/recording";
 import { useDashboard, useSettings, useTexts } from "../state/context.ts";
 import type { Panel } from "../state/dashboard.ts";
 import type { SpeedControl } from "../state/deps.ts";
@@ -8,7 +8,7 @@ import { Find } from "./find.tsx";
 export function Header() {
   const dashboard = useDashboard();
   const texts = useTexts();
-  const [cluster] = [...entriesOf(dashboard.table.value, "cluster")];
+  const [cluster] = [...listEntries(dashboard.table.value, "cluster")];
   return (
     <header class="top">
       <span class="brand">

@@ -1,4 +1,4 @@
-import { entriesOf, findElections } from "@flotilla/recording";
+import { findElections, listEntries } from "@flotilla/recording";
 import { latestIncidents } from "../incidents/incidents.ts";
 import { nonBreaking } from "../incidents/non-breaking.tsx";
 import { incidentSentences } from "../incidents/sentences.ts";
@@ -18,7 +18,7 @@ export function Headline() {
   const dashboard = useDashboard();
   const texts = useTexts();
   const fleet = dashboard.fleet.value;
-  const [cluster] = [...entriesOf(dashboard.table.value, "cluster")].map(([, entry]) => entry);
+  const [cluster] = [...listEntries(dashboard.table.value, "cluster")].map(([, entry]) => entry);
   const selectedTime = dashboard.selectedTime.value;
   const recentIncidents = latestIncidents(dashboard.incidents.value, (selectedTime ?? dashboard.deps.now()) - FRESH_MS);
   const members = fleet.controlPlanes.filter(({ member }) => member);

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addressOf } from "./scenario-address.ts";
+import { createScenarioAddress } from "./scenario-address.ts";
 
 function setUp(hash: string) {
   const location = { hash, pathname: "/site/", search: "?embed", href: "" } as Location;
   const written: string[] = [];
-  return { written, ...addressOf(location, (to) => written.push(to)) };
+  return { written, ...createScenarioAddress(location, (to) => written.push(to)) };
 }
 
 test("the scenario stays in the URL when the view state is written to it", () => {

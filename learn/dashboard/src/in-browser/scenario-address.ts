@@ -4,7 +4,10 @@ import type { DashboardDeps } from "../state/deps.ts";
 const SCENARIO = /^#?scenario=([^&]*)&?/;
 
 /** Reads the scenario from the URL and preserves it there, so that a reload restarts the same scenario. */
-export function addressOf(location: Location, replace: (to: string) => void): DashboardDeps["address"] & { scenario: string | undefined } {
+export function createScenarioAddress(
+  location: Location,
+  replace: (to: string) => void,
+): DashboardDeps["address"] & { scenario: string | undefined } {
   const packed = SCENARIO.exec(location.hash)?.[1];
   return {
     scenario: packed && decodeURIComponent(packed),

@@ -1,6 +1,6 @@
 import type { Key } from "@flotilla/recording";
 import type { Texts } from "../text/en.ts";
-import { componentName, innerNameOf, nameOf } from "../text/names.ts";
+import { componentName, getDisplayName, getInnerName } from "../text/names.ts";
 import type { Incident } from "./incidents.ts";
 
 /** Describes an incident and its effects: "cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms." */
@@ -10,7 +10,7 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
   const sentences = [
     cause === "fault"
       ? faultSentence(incident, texts)
-      : incidents[cause](texts.list(targets.map((key, at) => (at === 0 ? nameOf : innerNameOf)(key, texts)))),
+      : incidents[cause](texts.list(targets.map((key, at) => (at === 0 ? getDisplayName : getInnerName)(key, texts)))),
   ];
   if (election) sentences.push((election.same ? incidents.ledAgain : incidents.led)(election.node, duration(election.afterMs)));
   else if (incident.hitLeader && cause !== "fault") sentences.push(incidents.waiting);
@@ -26,7 +26,7 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
 
 function faultSentence({ action = "", isolated, targets }: Incident, texts: Texts): string {
   const { incidents } = texts;
-  const names = (keys: readonly Key[]) => texts.list(keys.map((key) => innerNameOf(key, texts)));
+  const names = (keys: readonly Key[]) => texts.list(keys.map((key) => getInnerName(key, texts)));
   const one = isolated ?? targets[0];
   if (action !== "cut" || targets.length < 2 || !one) return incidents.fault(action, names(targets));
   return incidents.cutOff(names([one]), names(targets.filter((key) => key !== one)));

@@ -2,7 +2,7 @@ import type { Key, LogLine } from "@flotilla/recording";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { clockTime } from "../text/clock-time.ts";
-import { nameOf } from "../text/names.ts";
+import { getDisplayName } from "../text/names.ts";
 
 /** How often a log is polled in the live view. */
 const POLL_INTERVAL_MS = 1000;
@@ -39,7 +39,7 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
   useEffect(() => {
     if (list.current && (isAtEnd || selectedTime !== undefined)) list.current.scrollTop = list.current.scrollHeight;
   }, [lines]);
-  const name = nameOf(of, texts);
+  const name = getDisplayName(of, texts);
   return (
     <section data-color={color} aria-label={name}>
       <header>

@@ -2,7 +2,7 @@ import type { Key } from "@flotilla/recording";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { type Fleet, isHollow } from "../state/fleet.ts";
-import { componentName, nameOf } from "../text/names.ts";
+import { componentName, getDisplayName } from "../text/names.ts";
 import { Log } from "./log.tsx";
 
 /** With more pods than this, they are omitted from the list. Their logs are still in their details. */
@@ -40,7 +40,7 @@ export function Logs() {
               {fleet.pods <= MAX_PODS &&
                 pods.map(({ key }) => (
                   <option key={key} value={key} disabled={chosen.includes(key)}>
-                    {nameOf(key, texts)}
+                    {getDisplayName(key, texts)}
                   </option>
                 ))}
             </optgroup>

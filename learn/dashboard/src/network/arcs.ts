@@ -31,7 +31,7 @@ export function pathBetween(from: number, to: number, widest: number): string {
 const round = (value: number) => Math.round(value * 10) / 10;
 
 /** Links between etcd members are always drawn, all others only when they have a fault. */
-export function arcsOf(anchors: readonly Anchor[], members: readonly string[], faults: readonly LinkFault[]): Arc[] {
+export function buildArcs(anchors: readonly Anchor[], members: readonly string[], faults: readonly LinkFault[]): Arc[] {
   const positions = new Map(anchors.map(({ name, x }) => [name, x]));
   const widest = Math.max(0, ...anchors.map(({ x }) => x)) - Math.min(...anchors.map(({ x }) => x));
   const links = new Map<string, Omit<Arc, "path">>();

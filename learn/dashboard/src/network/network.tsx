@@ -2,7 +2,7 @@ import type { RefObject } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { linkFaults } from "../state/links.ts";
-import { type Anchor, arcsOf, STRIP_HEIGHT_PX } from "./arcs.ts";
+import { type Anchor, buildArcs, STRIP_HEIGHT_PX } from "./arcs.ts";
 import { Flag } from "./flag.tsx";
 import { useMessages } from "./messages.ts";
 
@@ -17,7 +17,7 @@ export function Network({ columns, names }: { columns: RefObject<HTMLElement | n
   const strip = useRef<HTMLDivElement>(null);
   const fleet = dashboard.fleet.value;
   const members = fleet.controlPlanes.filter(({ member }) => member).map(({ name }) => name);
-  const arcs = arcsOf(anchors, members, linkFaults(dashboard.table.value));
+  const arcs = buildArcs(anchors, members, linkFaults(dashboard.table.value));
   useMessages(strip, anchors, arcs, fleet);
   return (
     <div class="network" ref={strip} style={{ height: `${STRIP_HEIGHT_PX}px` }}>

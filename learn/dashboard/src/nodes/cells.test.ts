@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cellsOf } from "./cells.ts";
+import { buildCells } from "./cells.ts";
 
 const drawn = (last: number, committed: number, end: number) =>
-  cellsOf({ last, committed }, end, 5)
+  buildCells({ last, committed }, end, 5)
     .map(({ state }) => ({ missing: ".", written: "o", committed: "x" })[state])
     .join("");
 

@@ -6,7 +6,7 @@ export interface Cell {
 }
 
 /** Returns a member's state for each of the `count` log entries up to `end`, oldest first. */
-export function cellsOf(member: Pick<MemberEntry, "last" | "committed">, end: number, count: number): Cell[] {
+export function buildCells(member: Pick<MemberEntry, "last" | "committed">, end: number, count: number): Cell[] {
   const first = Math.max(1, end - count + 1);
   return Array.from({ length: Math.max(0, end - first + 1) }, (_, at) => {
     const index = first + at;

@@ -1,6 +1,6 @@
 import type { MemberEntry } from "@flotilla/recording";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { type Cell, cellsOf } from "./cells.ts";
+import { buildCells, type Cell } from "./cells.ts";
 
 const CELL_WIDTH_PX = 8;
 const MOVE_MS = 260;
@@ -26,7 +26,7 @@ export function LogEntries({ member, end }: { member: MemberEntry; end: number }
   return (
     <span class="log-entries" aria-hidden="true">
       <span ref={strip}>
-        {cellsOf(member, end, CELLS).map(({ index, state }: Cell) => (
+        {buildCells(member, end, CELLS).map(({ index, state }: Cell) => (
           <i key={index} class={state} />
         ))}
       </span>

@@ -1,6 +1,6 @@
 import { useDashboard, useTexts } from "../state/context.ts";
 import { isPodSelected, type Pod, podState } from "../state/fleet.ts";
-import { partsOf, podStatus } from "../text/names.ts";
+import { podStatus, splitKey } from "../text/names.ts";
 
 /** A node's pods. `small` pods are squares whose names appear only as tooltips. */
 export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) {
@@ -9,7 +9,7 @@ export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) 
   return (
     <ul class={small ? "pods small" : "pods"} aria-label={texts.nodes.pods(pods.length)}>
       {pods.map((pod) => {
-        const name = partsOf(pod.key)[1] ?? "";
+        const name = splitKey(pod.key)[1] ?? "";
         const status = podStatus(pod.entry, texts);
         const label = `${name}: ${status}`;
         return (

@@ -6,7 +6,7 @@ export function indentationAfter(text: string): string {
 }
 
 /** Returns where in the text a message such as "… at line 3, column 5" points to. */
-export function positionOf(message: string, text: string): number | undefined {
+export function getPosition(message: string, text: string): number | undefined {
   const [, line, column] = /at line (\d+), column (\d+)/.exec(message) ?? [];
   if (!line) return undefined;
   const before = text.split("\n").slice(0, Number(line) - 1);

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import { useDashboard } from "../state/context.ts";
 import type { Draft } from "../state/editor.ts";
-import { indentationAfter, positionOf } from "./lines.ts";
+import { getPosition, indentationAfter } from "./lines.ts";
 
 /** The text of an object. It is a plain text field, so that keyboards and screen readers work with it as with any other. */
 export function YamlField({ label, draft: { text, hidden, problem } }: { label: string; draft: Draft }) {
@@ -10,7 +10,7 @@ export function YamlField({ label, draft: { text, hidden, problem } }: { label: 
   useEffect(() => field.current?.focus(), []);
   // Move the cursor to the position of the error.
   useEffect(() => {
-    const position = problem && positionOf(problem.message, text);
+    const position = problem && getPosition(problem.message, text);
     if (position === undefined) return;
     field.current?.focus();
     field.current?.setSelectionRange(position, position);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key, Table } from "@flotilla/recording";
-import { servedIn, urlsOf } from "./addresses.ts";
+import { getUrls, servedIn } from "./addresses.ts";
 
 const service = (...hosts: string[]): Entry => ({ type: "ClusterIP", address: "", endpoints: [], hosts });
 const cluster = (servicesPort?: number): [Key, Entry] => [
@@ -23,10 +23,10 @@ test("user Services and Ingresses get URLs on the cluster's proxy port", () => {
     { key: "ingress/default/web", url: "http://api.localhost:7081/" },
     { key: "service/default/web", url: "http://web.default.svc.localhost:7081/" },
   ]);
-  assert.deepEqual(urlsOf("service/kube-system/ingress", table), ["http://ingress.kube-system.svc.localhost:7081/"]);
+  assert.deepEqual(getUrls("service/kube-system/ingress", table), ["http://ingress.kube-system.svc.localhost:7081/"]);
 });
 
 test("a stopped cluster and old recordings have no URLs", () => {
   assert.deepEqual(servedIn(new Map([cluster(), ...entries])), []);
-  assert.deepEqual(urlsOf("service/default/web", new Map([["service/default/web", { type: "", address: "", endpoints: [] }]])), []);
+  assert.deepEqual(getUrls("service/default/web", new Map([["service/default/web", { type: "", address: "", endpoints: [] }]])), []);
 });

@@ -1,4 +1,4 @@
-import { entriesOf, type Key, type Table } from "@flotilla/recording";
+import { type Key, listEntries, type Table } from "@flotilla/recording";
 
 /** A Service or Ingress and its URL. */
 export interface Served {
@@ -7,19 +7,19 @@ export interface Served {
 }
 
 /** Returns the URLs of a Service or Ingress. Empty while the cluster's proxy port is closed. */
-export function urlsOf(key: Key, table: Table): string[] {
-  const port = [...entriesOf(table, "cluster")][0]?.[1].servicesPort;
+export function getUrls(key: Key, table: Table): string[] {
+  const port = [...listEntries(table, "cluster")][0]?.[1].servicesPort;
   const entry = table.get(key);
   return port && entry && "hosts" in entry ? (entry.hosts ?? []).map((host) => `http://${host}:${port}/`) : [];
 }
 
 /** Lists Ingress hosts, then Services with their main port. Omits system objects. */
 export function servedIn(table: Table): Served[] {
-  const keys = [...entriesOf(table, "ingress"), ...entriesOf(table, "service")].map(([key]) => key);
+  const keys = [...listEntries(table, "ingress"), ...listEntries(table, "service")].map(([key]) => key);
   return keys
     .filter((key) => !/^\w+\/(kube-|default\/kubernetes$)/.test(key))
     .flatMap((key) => {
-      const urls = urlsOf(key, table);
+      const urls = getUrls(key, table);
       return (key.startsWith("ingress/") ? urls : urls.slice(0, 1)).map((url) => ({ key, url }));
     });
 }

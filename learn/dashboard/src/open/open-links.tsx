@@ -1,6 +1,6 @@
 import type { Key } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
-import { servedIn, urlsOf } from "./addresses.ts";
+import { getUrls, servedIn } from "./addresses.ts";
 
 /** The others are in the list of objects. */
 const LIMIT = 8;
@@ -9,7 +9,7 @@ const LIMIT = 8;
 export function OpenLinks({ of }: { of: Key }) {
   const dashboard = useDashboard();
   const { open } = useTexts();
-  const urls = dashboard.selectedTime.value === undefined ? urlsOf(of, dashboard.table.value) : [];
+  const urls = dashboard.selectedTime.value === undefined ? getUrls(of, dashboard.table.value) : [];
   return urls.length === 0 ? null : (
     <section>
       <h3>{open.title}</h3>
@@ -26,7 +26,7 @@ export function OpenLinks({ of }: { of: Key }) {
 export function OpenLink({ of }: { of: Key }) {
   const dashboard = useDashboard();
   const { open } = useTexts();
-  const url = urlsOf(of, dashboard.table.value)[0];
+  const url = getUrls(of, dashboard.table.value)[0];
   return url ? <Link url={url} text={open.short} /> : null;
 }
 

@@ -3,7 +3,7 @@
 // 1. `latest` is the live cluster. `table` is what is displayed: the same, or the cluster at `selectedTime`.
 // 2. Views never change the cluster directly: they call act(), inject() and heal(), and see the result in later frames.
 // 3. While `isLocked`, there are no events and no past: the server withholds them.
-import { applyFrame, type ClusterEvent, entriesOf, type Frame, type Key, type Table, type Trace, tableAt } from "@flotilla/recording";
+import { applyFrame, type ClusterEvent, type Frame, type Key, listEntries, type Table, type Trace, tableAt } from "@flotilla/recording";
 import { computed, effect, type ReadonlySignal, type Signal, signal, untracked } from "@preact/signals";
 import { findIncidents, type Incident } from "../incidents/incidents.ts";
 import { type ActionResult, type Actions, createActions } from "./actions.ts";
@@ -13,7 +13,7 @@ import type { DashboardDeps } from "./deps.ts";
 import { createDrills, type Drills } from "./drills.ts";
 import { createEditor, type Editor } from "./editor.ts";
 import { EventLog } from "./event-log.ts";
-import { type Fleet, fleetOf } from "./fleet.ts";
+import { buildFleet, type Fleet } from "./fleet.ts";
 import { createGuide, type Guide } from "./guide.ts";
 import { createHistory } from "./history-view.ts";
 import { createLabs, type Labs } from "./labs.ts";
@@ -94,7 +94,7 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
   const view = signal(viewState.view ?? "nodes");
   const panel = signal<Panel | undefined>();
   const actions = createActions(requests);
-  const isLocked = computed(() => !recorded && entriesOf(latest.value, "cluster").next().value?.[1].isLocked === true);
+  const isLocked = computed(() => !recorded && listEntries(latest.value, "cluster").next().value?.[1].isLocked === true);
 
   effect(() => {
     const shown = view.value === "nodes" ? undefined : view.value;
@@ -136,7 +136,7 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
     connection,
     latest,
     table,
-    fleet: computed(() => fleetOf(table.value)),
+    fleet: computed(() => buildFleet(table.value)),
     compared: past.tableAt(comparedTime),
     selectedTime,
     end: recorded?.to,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key, MemberEntry, Table } from "@flotilla/recording";
-import { countActiveMembers, fleetOf, isPodSelected } from "./fleet.ts";
+import { buildFleet, countActiveMembers, isPodSelected } from "./fleet.ts";
 
 const member = (role: MemberEntry["role"], term: number, last: number): MemberEntry => ({
   role,
@@ -30,7 +30,7 @@ const table: Table = new Map<Key, Entry>([
 ]);
 
 test("nodes are sorted numerically, with their processes and pods", () => {
-  const fleet = fleetOf(table);
+  const fleet = buildFleet(table);
   assert.deepEqual(
     fleet.workers.map(({ name }) => name),
     ["worker2", "worker10"],
@@ -55,14 +55,14 @@ test("nodes are sorted numerically, with their processes and pods", () => {
 });
 
 test("of two members that claim leadership, the one with the higher term wins", () => {
-  assert.equal(fleetOf(table).leader, "cp2");
-  assert.equal(fleetOf(table).last, 12);
-  assert.equal(countActiveMembers(fleetOf(table)), 1, "the one with the lower term is cut off");
-  assert.equal(fleetOf(new Map()).leader, undefined);
+  assert.equal(buildFleet(table).leader, "cp2");
+  assert.equal(buildFleet(table).last, 12);
+  assert.equal(countActiveMembers(buildFleet(table)), 1, "the one with the lower term is cut off");
+  assert.equal(buildFleet(new Map()).leader, undefined);
 });
 
 test("a pod without an owner isn't selected while nothing is", () => {
-  const [pod] = fleetOf(table).workers.flatMap(({ pods }) => pods);
+  const [pod] = buildFleet(table).workers.flatMap(({ pods }) => pods);
   assert.ok(pod);
   assert.equal(isPodSelected(pod, undefined), false);
   assert.equal(isPodSelected(pod, pod.key), true);

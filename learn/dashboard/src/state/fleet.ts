@@ -55,7 +55,7 @@ const ORDER = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-mana
 const rank = (component: string) => (ORDER.indexOf(component) + 1 || ORDER.length + 1) - 1;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
-export function fleetOf(table: Table): Fleet {
+export function buildFleet(table: Table): Fleet {
   const nodes = new Map<string, NodeView>();
   const waiting: Pod[] = [];
   let pods = 0;

@@ -1,4 +1,4 @@
-import { entriesOf, type FaultEntry, type Key, type Table } from "@flotilla/recording";
+import { type FaultEntry, type Key, listEntries, type Table } from "@flotilla/recording";
 
 /** A fault on the link between two nodes, whose names are in alphabetical order. */
 export interface LinkFault {
@@ -13,8 +13,8 @@ export interface LinkFault {
 /** Returns the links affected by active network faults. */
 export function linkFaults(table: Table): LinkFault[] {
   // Hollow nodes don't talk to each other.
-  const nodeNames = [...entriesOf(table, "node")].flatMap(([key, { pool }]) => (pool === undefined ? [key.slice("node/".length)] : []));
-  return [...entriesOf(table, "fault")].flatMap(([key, fault]) => faultsOf(key, fault, nodeNames));
+  const nodeNames = [...listEntries(table, "node")].flatMap(([key, { pool }]) => (pool === undefined ? [key.slice("node/".length)] : []));
+  return [...listEntries(table, "fault")].flatMap(([key, fault]) => faultsOf(key, fault, nodeNames));
 }
 
 function faultsOf(fault: Key<"fault">, { action, flows = [] }: FaultEntry, nodeNames: readonly string[]): LinkFault[] {

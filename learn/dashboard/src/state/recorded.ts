@@ -1,5 +1,5 @@
 // Serves the dashboard's requests from a recording's excerpt instead of a cluster.
-import { type Excerpt, objectAt, tableAt, traceOf } from "@flotilla/recording";
+import { type Excerpt, findTrace, objectAt, tableAt } from "@flotilla/recording";
 import { HttpError, type Requests } from "./requests.ts";
 
 const missing = (what: string) => new HttpError(404, `${what} isn't in this file`);
@@ -21,7 +21,7 @@ export function recordedRequests(recorded: Excerpt): Requests {
       return found;
     },
     async trace(request) {
-      const found = await traceOf(past, request, end);
+      const found = await findTrace(past, request, end);
       if (!found) throw missing(request);
       return found;
     },

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { applyFrame, type ClusterEvent, entriesOf, type Table } from "@flotilla/recording";
+import { applyFrame, type ClusterEvent, listEntries, type Table } from "@flotilla/recording";
 import { FakeCluster } from "./fake-cluster.ts";
 
 test("frames describe the whole table, and a killed leader is replaced", () => {
@@ -14,7 +14,7 @@ test("frames describe the whole table, and a killed leader is replaced", () => {
     table = applyFrame(table, frame);
   }
   assert.deepEqual(table, cluster.table);
-  assert.deepEqual([...entriesOf(table, "member")].map(([, { role }]) => role).sort(), ["follower", "follower", "leader"]);
+  assert.deepEqual([...listEntries(table, "member")].map(([, { role }]) => role).sort(), ["follower", "follower", "leader"]);
   assert.ok(events.some((event) => event.type === "role-changed" && event.role === "leader"));
   assert.equal(cluster.act({ action: "kill", target: "etcd@cp9" }), false);
 });

@@ -3,6 +3,8 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
   advance,
+  buildLabRow,
+  buildLabView,
   type Classroom,
   type ClassroomUpdate,
   type Entry,
@@ -12,9 +14,7 @@ import {
   readGuide,
   readLab,
   replay,
-  rowOf,
   valuesFor,
-  viewOf,
 } from "@flotilla/labs";
 import type { WebSocket } from "ws";
 
@@ -101,8 +101,8 @@ export class FakeLabs {
     const run = this.entries.length > 0 ? replay(LAB, this.entries) : undefined;
     return {
       student: this.student,
-      labs: [rowOf({ number: "13", lab: LAB, guide }, run?.step ?? 0, language)],
-      ...(run && { lab: viewOf(LAB, guide, run, language) }),
+      labs: [buildLabRow({ number: "13", lab: LAB, guide }, run?.step ?? 0, language)],
+      ...(run && { lab: buildLabView(LAB, guide, run, language) }),
     };
   }
 }

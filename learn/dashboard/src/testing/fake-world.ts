@@ -4,9 +4,9 @@ import {
   type Entry,
   type EntryType,
   type EntryTypes,
-  entriesOf,
   type Frame,
   type Key,
+  listEntries,
   type Table,
 } from "@flotilla/recording";
 
@@ -60,7 +60,7 @@ export class FakeWorld {
   }
   /** A copy, so that entries can be changed while going through it. */
   all<T extends EntryType>(type: T): [Key<T>, EntryTypes[T]][] {
-    return [...entriesOf(this.entries, type)];
+    return [...listEntries(this.entries, type)];
   }
   emit(event: EachWithout<ClusterEvent, "at">): void {
     this.events.push({ at: this.now, ...event } as ClusterEvent);

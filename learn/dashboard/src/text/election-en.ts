@@ -6,16 +6,17 @@ interface Formats {
 }
 type Explain = (step: RecordStep, voters: number, formats: Formats) => string;
 
-export const recipientsOf = ({ messages }: RecordStep): string[] => messages.map(({ to }) => to).sort();
-export const unreachedOf = ({ messages }: RecordStep): string[] => messages.flatMap(({ to, isLost }) => (isLost ? [to] : [])).sort();
+export const getRecipients = ({ messages }: RecordStep): string[] => messages.map(({ to }) => to).sort();
+export const getUnreached = ({ messages }: RecordStep): string[] => messages.flatMap(({ to, isLost }) => (isLost ? [to] : [])).sort();
 
-const lost = (step: RecordStep, { list }: Formats) => (unreachedOf(step).length > 0 ? ` It doesn't reach ${list(unreachedOf(step))}.` : "");
+const lost = (step: RecordStep, { list }: Formats) =>
+  getUnreached(step).length > 0 ? ` It doesn't reach ${list(getUnreached(step))}.` : "";
 
 /** Explains each step. The section numbers are those of the Raft paper (Ongaro and Ousterhout, 2014) and of Ongaro's dissertation. */
 const steps: Record<RecordStepKind, Explain> = {
   started: ({ record: { member, term } }) => `${member} starts as a follower in term ${term}, with the log that it has on disk.`,
   contact: (step, _, { list }) =>
-    `${step.record.leader} is the leader in term ${step.record.term}. Each of its messages resets the election timer of ${list(recipientsOf(step))}. These are the last ones that arrive.`,
+    `${step.record.leader} is the leader in term ${step.record.term}. Each of its messages resets the election timer of ${list(getRecipients(step))}. These are the last ones that arrive.`,
   // Paper §5.2, dissertation §9.6
   timeout: ({ record: { member, expiredMs } }, _, { duration }) =>
     `${member}'s election timeout of ${duration(expiredMs)} expires without a message from a leader, so it becomes a pre-candidate. Timeouts are random, so that one member usually goes first.`,
@@ -24,7 +25,7 @@ const steps: Record<RecordStepKind, Explain> = {
   transfer: ({ record: { member, peer, term } }) =>
     `${peer} transfers its leadership to ${member}, which skips the timeout and the pre-vote. It becomes a candidate in term ${term}.`,
   "pre-vote": (step, _, formats) =>
-    `${step.record.member} sends a PreVote to ${formats.list(recipientsOf(step))}: would they vote for it in term ${step.record.term + 1}? No term changes yet.${lost(step, formats)}`,
+    `${step.record.member} sends a PreVote to ${formats.list(getRecipients(step))}: would they vote for it in term ${step.record.term + 1}? No term changes yet.${lost(step, formats)}`,
   "pre-vote-reply": ({ record: { member, peer, message } }) =>
     message?.rejected
       ? `${member} would not vote for ${peer}, because its own log or term is more recent.`
@@ -35,7 +36,7 @@ const steps: Record<RecordStepKind, Explain> = {
   candidate: ({ record: { member, term }, votes }, voters) =>
     `${votes.length} of ${voters} pre-votes are a quorum, so ${member} becomes a candidate. It starts term ${term} and votes for itself.`,
   vote: (step, _, formats) =>
-    `${step.record.member} sends RequestVote for term ${step.record.term} to ${formats.list(recipientsOf(step))}, with the index and term of its last log entry.${lost(step, formats)}`,
+    `${step.record.member} sends RequestVote for term ${step.record.term} to ${formats.list(getRecipients(step))}, with the index and term of its last log entry.${lost(step, formats)}`,
   // Paper §5.2, §5.4.1
   "vote-reply": ({ record: { member, peer, message, term, vote } }) => {
     if (!message?.rejected)
@@ -49,7 +50,7 @@ const steps: Record<RecordStepKind, Explain> = {
     `${member} has ${votes.length} of ${voters} votes and is the leader of term ${term}. It appends an empty entry at index ${last}, because it can only commit older entries along with one of its own term.`,
   // Paper §5.3
   append: (step, _, formats) =>
-    `${step.record.member} sends AppendEntries to ${formats.list(recipientsOf(step))}. This replicates its log, and announces the new leader.${lost(step, formats)}`,
+    `${step.record.member} sends AppendEntries to ${formats.list(getRecipients(step))}. This replicates its log, and announces the new leader.${lost(step, formats)}`,
   "append-reply": ({ record: { member, peer, message } }) =>
     message?.rejected
       ? `${member} rejects the entries, because its log doesn't match ${peer}'s at index ${message.index}. The leader will retry from an earlier index.`

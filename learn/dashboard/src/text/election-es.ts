@@ -1,8 +1,8 @@
 import type { RecordStep } from "@flotilla/recording";
-import { type electionEn, recipientsOf, unreachedOf } from "./election-en.ts";
+import { type electionEn, getRecipients, getUnreached } from "./election-en.ts";
 
 const lost = (step: RecordStep, list: (items: string[]) => string) =>
-  unreachedOf(step).length > 0 ? ` No llega a ${list(unreachedOf(step))}.` : "";
+  getUnreached(step).length > 0 ? ` No llega a ${list(getUnreached(step))}.` : "";
 
 export const electionEs: typeof electionEn = {
   title: "Repetición de una elección de líder de etcd",
@@ -40,7 +40,7 @@ export const electionEs: typeof electionEn = {
   steps: {
     started: ({ record: { member, term } }) => `${member} arranca como seguidor en el mandato ${term}, con el log que tiene en disco.`,
     contact: (step, _, { list }) =>
-      `${step.record.leader} es el líder del mandato ${step.record.term}. Cada mensaje suyo reinicia el temporizador de elección de ${list(recipientsOf(step))}. Estos son los últimos que llegan.`,
+      `${step.record.leader} es el líder del mandato ${step.record.term}. Cada mensaje suyo reinicia el temporizador de elección de ${list(getRecipients(step))}. Estos son los últimos que llegan.`,
     timeout: ({ record: { member, expiredMs } }, _, { duration }) =>
       `El timeout de elección de ${member}, de ${duration(expiredMs)}, vence sin mensajes de un líder, así que pasa a precandidato. Los timeouts son aleatorios para que un miembro suela adelantarse.`,
     early: ({ record: { member } }) =>
@@ -48,7 +48,7 @@ export const electionEs: typeof electionEn = {
     transfer: ({ record: { member, peer, term } }) =>
       `${peer} transfiere el liderazgo a ${member}, que omite el timeout y el prevoto. Pasa a candidato en el mandato ${term}.`,
     "pre-vote": (step, _, { list }) =>
-      `${step.record.member} envía un PreVote a ${list(recipientsOf(step))}: ¿lo votarían en el mandato ${step.record.term + 1}? Aún no cambia ningún mandato.${lost(step, list)}`,
+      `${step.record.member} envía un PreVote a ${list(getRecipients(step))}: ¿lo votarían en el mandato ${step.record.term + 1}? Aún no cambia ningún mandato.${lost(step, list)}`,
     "pre-vote-reply": ({ record: { member, peer, message } }) =>
       message?.rejected
         ? `${member} no votaría a ${peer}, porque su propio log o mandato es más reciente.`
@@ -58,7 +58,7 @@ export const electionEs: typeof electionEn = {
     candidate: ({ record: { member, term }, votes }, voters) =>
       `${votes.length} de ${voters} prevotos son quórum, así que ${member} pasa a candidato. Inicia el mandato ${term} y se vota a sí mismo.`,
     vote: (step, _, { list }) =>
-      `${step.record.member} envía RequestVote para el mandato ${step.record.term} a ${list(recipientsOf(step))}, con el índice y el mandato de su última entrada.${lost(step, list)}`,
+      `${step.record.member} envía RequestVote para el mandato ${step.record.term} a ${list(getRecipients(step))}, con el índice y el mandato de su última entrada.${lost(step, list)}`,
     "vote-reply": ({ record: { member, peer, message, term, vote } }) => {
       if (!message?.rejected)
         return `${member} pasa al mandato ${term}, guarda su voto en disco y se lo concede a ${peer}. Cada miembro tiene un voto por mandato.`;
@@ -69,7 +69,7 @@ export const electionEs: typeof electionEn = {
     elected: ({ record: { member, term, last }, votes }, voters) =>
       `${member} tiene ${votes.length} de ${voters} votos y es el líder del mandato ${term}. Añade una entrada vacía en el índice ${last}, porque solo puede confirmar entradas anteriores junto con una de su propio mandato.`,
     append: (step, _, { list }) =>
-      `${step.record.member} envía AppendEntries a ${list(recipientsOf(step))}. Así replica su log y se anuncia como nuevo líder.${lost(step, list)}`,
+      `${step.record.member} envía AppendEntries a ${list(getRecipients(step))}. Así replica su log y se anuncia como nuevo líder.${lost(step, list)}`,
     "append-reply": ({ record: { member, peer, message } }) =>
       message?.rejected
         ? `${member} rechaza las entradas, porque su log no coincide con el de ${peer} en el índice ${message.index}. El líder reintentará desde un índice anterior.`

@@ -1,21 +1,21 @@
 import type { ClusterEvent } from "@flotilla/recording";
 import type { Texts } from "./en.ts";
-import { componentName, innerNameOf, nameOf } from "./names.ts";
+import { componentName, getDisplayName, getInnerName } from "./names.ts";
 
 const upperFirst = (text: string) => (text.startsWith("etcd") ? text : text.charAt(0).toUpperCase() + text.slice(1));
 
 /** Describes an event in a few words. */
 export function eventSentence(event: ClusterEvent, texts: Texts): string {
   const templates = texts.events;
-  const name = (key: string) => nameOf(key, texts);
+  const name = (key: string) => getDisplayName(key, texts);
   switch (event.type) {
     case "fault-started":
-      return templates[event.type](event.action, texts.list(event.targets.map((key) => innerNameOf(key, texts))));
+      return templates[event.type](event.action, texts.list(event.targets.map((key) => getInnerName(key, texts))));
     case "fault-ended":
       return templates[event.type];
     case "acted":
       return upperFirst(
-        templates.acted[event.action](texts.list(event.targets.map((key, at) => (at === 0 ? nameOf : innerNameOf)(key, texts)))),
+        templates.acted[event.action](texts.list(event.targets.map((key, at) => (at === 0 ? getDisplayName : getInnerName)(key, texts)))),
       );
     case "process-started":
     case "process-exited":

@@ -3,15 +3,15 @@ import type { Key, PodEntry } from "@flotilla/recording";
 import type { Texts } from "./en.ts";
 
 /** Returns the parts of a key after its type: "process/cp1/etcd" has ["cp1", "etcd"]. */
-export const partsOf = (key: string): string[] => key.split("/").slice(1);
+export const splitKey = (key: string): string[] => key.split("/").slice(1);
 
 /** "scheduler" for "kube-scheduler". Components without a translation keep their name. */
 export const componentName = (component: string, texts: Texts): string => texts.parts[component] ?? component;
 
 /** The display name at the start of a sentence: "cp1", "The scheduler on cp2", "web-1". */
-export function nameOf(key: Key | string, texts: Texts): string {
+export function getDisplayName(key: Key | string, texts: Texts): string {
   const [type] = key.split("/");
-  const parts = partsOf(key);
+  const parts = splitKey(key);
   switch (type) {
     case "process":
       return texts.on(componentName(parts[1] ?? "", texts), parts[0] ?? "");
@@ -25,8 +25,8 @@ export function nameOf(key: Key | string, texts: Texts): string {
 }
 
 /** The same within a sentence: "the scheduler on cp2". */
-export function innerNameOf(key: Key | string, texts: Texts): string {
-  const name = nameOf(key, texts);
+export function getInnerName(key: Key | string, texts: Texts): string {
+  const name = getDisplayName(key, texts);
   return /^(process|member)\//.test(key) ? name.charAt(0).toLowerCase() + name.slice(1) : name;
 }
 

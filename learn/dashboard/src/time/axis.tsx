@@ -7,8 +7,8 @@ import type { Dashboard } from "../state/dashboard.ts";
 import { eventSentence } from "../text/event-sentence.ts";
 import { Controls } from "./controls.tsx";
 import { drawAxis, RULER_PX } from "./draw.ts";
-import { type Mark, markNear, marksOf, ROWS } from "./marks.ts";
-import { timeOf, type View, zoomed } from "./scale.ts";
+import { buildMarks, type Mark, markNear, ROWS } from "./marks.ts";
+import { toTime, type View, zoomSpan } from "./scale.ts";
 
 const INITIAL_SPAN_MS = 60_000;
 /** Hit radius of a mark. */
@@ -42,7 +42,7 @@ function timelineOf(dashboard: Dashboard, spanMs: number, size: Size): Timeline 
     spanMs,
     now,
     view,
-    marks: () => marksOf(dashboard.events.between(timeOf(view(), 0) - spanMs, timeOf(view(), size.widthPx) + 1)),
+    marks: () => buildMarks(dashboard.events.between(toTime(view(), 0) - spanMs, toTime(view(), size.widthPx) + 1)),
     goTo(at) {
       dashboard.selectedTime.value = at >= now() - 20 ? dashboard.end : Math.max(at, dashboard.start.peek());
     },
@@ -59,16 +59,16 @@ export function Axis() {
   const size = useSize(canvas);
   const timeline = timelineOf(dashboard, spanMs, size);
   const { view, goTo, now } = timeline;
-  const zoom = (factor: number) => setSpan(zoomed(spanMs, factor));
+  const zoom = (factor: number) => setSpan(zoomSpan(spanMs, factor));
   useDrawing(canvas, timeline, size, isExpanded);
-  useEffect(() => dashboard.loadSince(timeOf(view(), 0) - spanMs), [spanMs, dashboard.selectedTime.value]);
+  useEffect(() => dashboard.loadSince(toTime(view(), 0) - spanMs), [spanMs, dashboard.selectedTime.value]);
   return (
     <section class="axis" aria-label={texts.axis.title} data-expanded={isExpanded}>
       <Controls
         isExpanded={isExpanded}
         goTo={goTo}
         zoom={zoom}
-        shown={() => [timeOf(view(), 0), Math.min(now(), timeOf(view(), size.widthPx))]}
+        shown={() => [toTime(view(), 0), Math.min(now(), toTime(view(), size.widthPx))]}
       />
       <div class="timeline-rows" hidden={!isExpanded}>
         <ol class="rows" style={{ lineHeight: `${size.rowPx}px`, paddingTop: `${RULER_PX}px` }}>
@@ -174,7 +174,7 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
   const drag = useRef<{ x: number; at: number; moved: boolean } | undefined>(undefined);
   const markAt = (event: MouseEvent) => {
     const row = ROWS[Math.floor((event.offsetY - RULER_PX) / rowPx)];
-    return row && markNear(marks(), row, timeOf(view(), event.offsetX), (HIT_RADIUS_PX * spanMs) / widthPx);
+    return row && markNear(marks(), row, toTime(view(), event.offsetX), (HIT_RADIUS_PX * spanMs) / widthPx);
   };
   const move = (event: MouseEvent) => {
     const from = drag.current;

@@ -1,13 +1,13 @@
 import type { ClusterEvent } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { clockTime } from "../text/clock-time.ts";
-import { rowOf } from "./marks.ts";
+import { buildEventRow } from "./marks.ts";
 
 const ZOOM_FACTOR = 0.5;
 /** The minimum time range of the slider. */
 const SHORTEST_MS = 1000;
 const ROWS_TO_STEP = ["faults", "processes", "elections"];
-const isStep = (event: ClusterEvent) => ROWS_TO_STEP.includes(rowOf(event));
+const isStep = (event: ClusterEvent) => ROWS_TO_STEP.includes(buildEventRow(event));
 
 interface ControlsProps {
   isExpanded: boolean;

@@ -2,7 +2,7 @@ import type { Trace } from "@flotilla/recording";
 import { clockTime, shortTime } from "../text/clock-time.ts";
 import type { Texts } from "../text/en.ts";
 import { type Mark, ROWS, rowOfStep } from "./marks.ts";
-import { headOf, ticksOf, type View, xOf } from "./scale.ts";
+import { getHead, getTicks, toX, type View } from "./scale.ts";
 
 export const RULER_PX = 20;
 const CHAR_WIDTH_PX = 6;
@@ -50,16 +50,16 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
     context.fillStyle = fill;
     context.fillRect(Math.round(x - width / 2), 0, width, height);
   };
-  if (compared !== undefined) line(xOf(view, compared), colors.blue, 1);
-  if (view.at < now - 50) line(xOf(view, now), colors.line, 1);
-  line(headOf(view), colors.ink, 2);
+  if (compared !== undefined) line(toX(view, compared), colors.blue, 1);
+  if (view.at < now - 50) line(toX(view, now), colors.line, 1);
+  line(getHead(view), colors.ink, 2);
 }
 
 function drawGrid(context: CanvasRenderingContext2D, { view, rowPx, texts }: AxisScene, colors: Colors, height: number): void {
   context.fillStyle = colors.faint;
   for (const at of ROWS.keys()) context.fillRect(0, RULER_PX + (at + 1) * rowPx - 1, view.widthPx, 1);
-  for (const tick of ticksOf(view)) {
-    const x = Math.round(xOf(view, tick));
+  for (const tick of getTicks(view)) {
+    const x = Math.round(toX(view, tick));
     context.fillStyle = colors.faint;
     context.fillRect(x, RULER_PX - 4, 1, height);
     context.fillStyle = colors.soft;
@@ -70,8 +70,8 @@ function drawGrid(context: CanvasRenderingContext2D, { view, rowPx, texts }: Axi
 
 function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScene, colors: Colors, labelEnds: Map<string, number>): void {
   const { view, rowPx } = scene;
-  const x = xOf(view, mark.at);
-  const end = mark.until === undefined ? x + 2 : Math.max(x + 2, xOf(view, Math.min(mark.until, scene.now)));
+  const x = toX(view, mark.at);
+  const end = mark.until === undefined ? x + 2 : Math.max(x + 2, toX(view, Math.min(mark.until, scene.now)));
   if (end < 0 || x > view.widthPx) return;
   const bottom = RULER_PX + (ROWS.indexOf(mark.row) + 1) * rowPx - 1;
   // Bars are thin, to leave space for labels above them.
@@ -94,7 +94,7 @@ function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScen
 /** Connects the steps of a trace across rows. */
 function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, rowPx, texts }: AxisScene, colors: Colors): void {
   const points = steps.map((step) => ({
-    x: xOf(view, step.at),
+    x: toX(view, step.at),
     y: RULER_PX + (ROWS.indexOf(rowOfStep(step)) + 0.5) * rowPx,
     at: step.at,
   }));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterEvent } from "@flotilla/recording";
-import { markNear, marksOf } from "./marks.ts";
+import { buildMarks, markNear } from "./marks.ts";
 
 const events: ClusterEvent[] = [
   { at: 10, type: "fault-started", fault: "fault/1", action: "cut", targets: [] },
@@ -14,7 +14,7 @@ const events: ClusterEvent[] = [
 
 test("a fault and a failing probe are drawn as bars from start to end", () => {
   assert.deepEqual(
-    marksOf(events).map(({ row, at, until }) => [row, at, until]),
+    buildMarks(events).map(({ row, at, until }) => [row, at, until]),
     [
       ["faults", 10, 40],
       ["probes", 20, 30],
@@ -24,7 +24,7 @@ test("a fault and a failing probe are drawn as bars from start to end", () => {
 });
 
 test("the pointer finds the nearest mark of a row, also within a bar", () => {
-  const marks = marksOf(events);
+  const marks = buildMarks(events);
   assert.equal(markNear(marks, "faults", 38, 1)?.at, 10);
   assert.equal(markNear(marks, "faults", 1e6, 1)?.at, 50);
   assert.equal(markNear(marks, "probes", 32, 3)?.at, 20);
@@ -33,7 +33,7 @@ test("the pointer finds the nearest mark of a row, also within a bar", () => {
 
 test("a node that is powered off is a bar in the row of faults until it runs again", () => {
   const states = ["stopped", "not-ready", "dead", "running", "ready"] as const;
-  const marks = marksOf(states.map((state, i) => ({ at: 10 * i, type: "node-changed", node: "node/cp1", state })));
+  const marks = buildMarks(states.map((state, i) => ({ at: 10 * i, type: "node-changed", node: "node/cp1", state })));
   assert.deepEqual(
     marks.filter(({ row }) => row === "faults").map(({ at, until, label, tone }) => [at, until, label, tone]),
     [[0, 30, "cp1 down", "bad"]],

@@ -17,10 +17,10 @@ export interface Mark {
   event: ClusterEvent;
 }
 
-export const rowOf = (event: ClusterEvent): EventRow => ROW_OF[event.type];
+export const buildEventRow = (event: ClusterEvent): EventRow => ROW_OF[event.type];
 
 /** Returns the marks of these events, which must be in order of time. */
-export function marksOf(events: readonly ClusterEvent[]): Mark[] {
+export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
   const marks: Mark[] = [];
   /** Open bars, by fault, node or probe. */
   const open = new Map<string, Mark>();
@@ -31,7 +31,7 @@ export function marksOf(events: readonly ClusterEvent[]): Mark[] {
     return mark !== undefined;
   };
   for (const event of events) {
-    const row = rowOf(event);
+    const row = buildEventRow(event);
     if (row === "raft") continue;
     const mark: Mark = { row, at: event.at, tone: "plain", height: 0.6, event, ...appearanceOf(event) };
     if (event.type === "node-changed") {

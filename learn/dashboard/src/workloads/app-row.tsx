@@ -2,7 +2,7 @@ import type { Key } from "@flotilla/recording";
 import type { ComponentChildren } from "preact";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { podState } from "../state/fleet.ts";
-import { nameOf, partsOf, podStatus } from "../text/names.ts";
+import { getDisplayName, podStatus, splitKey } from "../text/names.ts";
 import type { App, AppPod, AppService, PodGroup } from "./apps.ts";
 
 const MAX_PODS = 12;
@@ -19,7 +19,7 @@ function healthOf({ desired, ready }: { desired: number; ready: number }, pods: 
 export function AppRow({ app, follow }: { app: App; follow: (() => void) | undefined }) {
   const { workloads: strings } = useTexts();
   const { workload, namespace, groups, services } = app;
-  const kind = workload && partsOf(workload.key)[1];
+  const kind = workload && splitKey(workload.key)[1];
   const pods = groups.flatMap((group) => group.pods);
   return (
     <li class="app">
@@ -32,7 +32,7 @@ export function AppRow({ app, follow }: { app: App; follow: (() => void) | undef
             <button
               type="button"
               class="follow"
-              aria-label={`${strings.follow}: ${partsOf(workload.key)[2]}`}
+              aria-label={`${strings.follow}: ${splitKey(workload.key)[2]}`}
               title={strings.followHint}
               onClick={follow}
             >
@@ -86,7 +86,7 @@ function PodRow({ pod }: { pod: AppPod }) {
   const texts = useTexts();
   const { workloads: strings } = texts;
   const { key, entry, endpoint, rate } = pod;
-  const name = partsOf(key)[1] ?? "";
+  const name = splitKey(key)[1] ?? "";
   const state = podState(pod);
   const status = [podStatus(entry, texts), entry.node, entry.restarts > 0 && strings.restarts(entry.restarts)].filter(Boolean).join(" · ");
   return (
@@ -123,7 +123,7 @@ function Service({ service: { key, entry, rate } }: { service: AppService }) {
 
 function ObjectBox({ of, kind, health, children }: { of: Key; kind: string; health: Health; children: ComponentChildren }) {
   const { selected } = useDashboard();
-  const name = nameOf(of, useTexts());
+  const name = getDisplayName(of, useTexts());
   return (
     <button
       type="button"

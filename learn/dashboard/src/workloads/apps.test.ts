@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key } from "@flotilla/recording";
-import { appsOf } from "./apps.ts";
+import { buildApps } from "./apps.ts";
 
 const owner = "workload/a/Deployment/web";
 const pod = { node: "worker1", status: "Running", ready: true, restarts: 0, createdAt: 1 };
 const service = { type: "ClusterIP", address: "10.96.0.9" };
 
 test("a rollout, a pod without a workload and a Service without pods are grouped, with each endpoint's traffic", () => {
-  const apps = appsOf(
+  const apps = buildApps(
     new Map<Key, Entry>([
       [owner, { desired: 1, ready: 1, updated: 1 }],
       ["replicaset/a/web-1", { owner, revision: 1, desired: 0, ready: 0 }],

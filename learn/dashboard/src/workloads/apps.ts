@@ -1,7 +1,7 @@
 // Groups the flat table of entries by workload, for rendering.
-import { entriesOf, type Key, type ReplicaSetEntry, type ServiceEntry, type Table, type WorkloadEntry } from "@flotilla/recording";
+import { type Key, listEntries, type ReplicaSetEntry, type ServiceEntry, type Table, type WorkloadEntry } from "@flotilla/recording";
 import type { Pod } from "../state/fleet.ts";
-import { partsOf } from "../text/names.ts";
+import { splitKey } from "../text/names.ts";
 
 export interface AppPod extends Pod {
   /** Whether one of the app's Services has it as an endpoint, and sends it traffic if that is "ready". */
@@ -33,14 +33,14 @@ export interface App {
 /** Its endpoints are the API servers, which are not shown as pods. */
 const API_SERVICE = "service/default/kubernetes";
 
-export function appsOf(table: Table): App[] {
+export function buildApps(table: Table): App[] {
   const apps = new Map<string, App>();
   const appFor = (id: string): App => {
-    const app = apps.get(id) ?? { id, namespace: partsOf(id)[0] ?? "", groups: [], services: [] };
+    const app = apps.get(id) ?? { id, namespace: splitKey(id)[0] ?? "", groups: [], services: [] };
     apps.set(id, app);
     return app;
   };
-  for (const [key, entry] of entriesOf(table, "workload")) appFor(key).workload = { key, entry };
+  for (const [key, entry] of listEntries(table, "workload")) appFor(key).workload = { key, entry };
 
   const groups = new Map<string, { app: App; group: PodGroup }>();
   const addGroup = (id: string, app: App, group: PodGroup) => {
@@ -48,12 +48,12 @@ export function appsOf(table: Table): App[] {
     groups.set(id, { app, group });
     return { app, group };
   };
-  for (const [key, entry] of entriesOf(table, "replicaset")) {
+  for (const [key, entry] of listEntries(table, "replicaset")) {
     addGroup(key, appFor(entry.owner && apps.has(entry.owner) ? entry.owner : key), { replicaSet: { key, entry }, pods: [] });
   }
 
   const pods = new Map<Key, { app: App; pod: AppPod }>();
-  for (const [key, entry] of entriesOf(table, "pod")) {
+  for (const [key, entry] of listEntries(table, "pod")) {
     const owner = entry.owner && apps.has(entry.owner) ? entry.owner : key;
     const { app, group } = groups.get(entry.replicaSet ?? "") ?? groups.get(owner) ?? addGroup(owner, appFor(owner), { pods: [] });
     const pod = { key, entry, rate: 0 };
@@ -62,10 +62,10 @@ export function appsOf(table: Table): App[] {
   }
 
   const connections = new Map<string, Record<string, number>>();
-  for (const [key, { perSecond }] of entriesOf(table, "connections")) connections.set(partsOf(key).join("/"), perSecond);
-  for (const [key, entry] of entriesOf(table, "service")) {
+  for (const [key, { perSecond }] of listEntries(table, "connections")) connections.set(splitKey(key).join("/"), perSecond);
+  for (const [key, entry] of listEntries(table, "service")) {
     if (key === API_SERVICE) continue;
-    const rates = connections.get(partsOf(key).join("/")) ?? {};
+    const rates = connections.get(splitKey(key).join("/")) ?? {};
     const selected = new Set<App>();
     const ready = new Set(entry.endpoints);
     for (const endpoint of [...entry.endpoints, ...(entry.notReady ?? [])]) {
@@ -85,6 +85,6 @@ export function appsOf(table: Table): App[] {
     app.groups = app.groups.filter((group, i) => i === 0 || group.pods.length > 0);
     for (const group of app.groups) group.pods.sort((a, b) => a.entry.createdAt - b.entry.createdAt || (a.key < b.key ? -1 : 1));
   }
-  const order = ({ id, namespace }: App) => `${namespace} ${partsOf(id).at(-1)} ${id}`;
+  const order = ({ id, namespace }: App) => `${namespace} ${splitKey(id).at(-1)} ${id}`;
   return [...apps.values()].sort((a, b) => (order(a) < order(b) ? -1 : 1));
 }

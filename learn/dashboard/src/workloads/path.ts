@@ -1,6 +1,6 @@
-import { type ClusterEvent, type RequestServed, subjectOf, type Table, TRACE_MS, type TraceStep, traceRequest } from "@flotilla/recording";
+import { type ClusterEvent, getSubject, type RequestServed, type Table, TRACE_MS, type TraceStep, traceRequest } from "@flotilla/recording";
 import { componentOfStep } from "../state/trace.ts";
-import { partsOf } from "../text/names.ts";
+import { splitKey } from "../text/names.ts";
 
 export const ACTORS = ["kube-apiserver", "etcd", "kube-controller-manager", "kube-scheduler", "kubelet"] as const;
 
@@ -30,10 +30,10 @@ export interface PathStep extends TraceStep {
  * @param events oldest first
  * @param table at the time of the request
  */
-export function pathOf(request: RequestServed, events: readonly ClusterEvent[], table: Table): PathStep[] {
+export function traceRequestPath(request: RequestServed, events: readonly ClusterEvent[], table: Table): PathStep[] {
   const received = request.at - request.durationMs;
   const later = events.filter(({ at }) => at >= received && at <= received + TRACE_MS);
-  const first = later.find((event) => event.type === "pod-created" && event.owner === subjectOf(request));
+  const first = later.find((event) => event.type === "pod-created" && event.owner === getSubject(request));
   const { steps } = traceRequest(
     request,
     later.filter((event) => event.type !== "pod-created" || event === first),
@@ -45,6 +45,6 @@ export function pathOf(request: RequestServed, events: readonly ClusterEvent[], 
     if (!step) return [];
     const actor = STAGES[step.what];
     const kubeletNode = step.what === "deleted" ? undefined : podNode;
-    return [{ ...step, actor, actorNode: actor === "kubelet" ? kubeletNode : partsOf(componentOfStep(step, table) ?? "")[0] }];
+    return [{ ...step, actor, actorNode: actor === "kubelet" ? kubeletNode : splitKey(componentOfStep(step, table) ?? "")[0] }];
   });
 }

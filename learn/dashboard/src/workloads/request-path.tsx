@@ -3,8 +3,8 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Player, usePlayback } from "../replay/player.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { eventSentence } from "../text/event-sentence.ts";
-import { componentName, nameOf } from "../text/names.ts";
-import { ACTORS, type PathStep, pathOf } from "./path.ts";
+import { componentName, getDisplayName } from "../text/names.ts";
+import { ACTORS, type PathStep, traceRequestPath } from "./path.ts";
 
 /** Follows a request from component to component. */
 export function RequestPath({ request, close }: { request: RequestServed; close(): void }) {
@@ -24,7 +24,7 @@ export function RequestPath({ request, close }: { request: RequestServed; close(
     );
   }, [request]);
   const version = dashboard.eventsVersion.value;
-  const steps = useMemo(() => table && pathOf(request, dashboard.events.all, table), [table, version]);
+  const steps = useMemo(() => table && traceRequestPath(request, dashboard.events.all, table), [table, version]);
   return (
     <section class="request-path" aria-label={texts.details.trace}>
       <header>
@@ -44,7 +44,7 @@ export function RequestPath({ request, close }: { request: RequestServed; close(
 function Lanes({ request, steps }: { request: RequestServed; steps: readonly PathStep[] }) {
   const texts = useTexts();
   const playback = usePlayback(
-    steps.map((step) => texts.workloads.steps[step.what]({ name: nameOf(step.subject, texts), node: step.node ?? "", request })),
+    steps.map((step) => texts.workloads.steps[step.what]({ name: getDisplayName(step.subject, texts), node: step.node ?? "", request })),
     request.id,
   );
   const start = steps[0]?.at ?? 0;

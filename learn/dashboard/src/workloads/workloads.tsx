@@ -1,9 +1,9 @@
-import { type RequestServed, subjectOf } from "@flotilla/recording";
+import { getSubject, type RequestServed } from "@flotilla/recording";
 import { useMemo, useState } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { Commands } from "../terminal/commands.tsx";
 import { AppRow } from "./app-row.tsx";
-import { appsOf } from "./apps.ts";
+import { buildApps } from "./apps.ts";
 import { RequestPath } from "./request-path.tsx";
 
 const MAX_APPS = 50;
@@ -14,7 +14,7 @@ export function Workloads() {
   const dashboard = useDashboard();
   const { workloads: strings, editor } = useTexts();
   const table = dashboard.table.value;
-  const all = useMemo(() => appsOf(table), [table]);
+  const all = useMemo(() => buildApps(table), [table]);
   const [namespace, setNamespace] = useState("");
   const [followed, setFollowed] = useState<RequestServed>();
   const version = dashboard.eventsVersion.value;
@@ -23,7 +23,7 @@ export function Workloads() {
     const writes = dashboard.events
       .between(0, until)
       .filter((event): event is RequestServed => event.type === "request" && event.code < 300);
-    return new Map(writes.map((request) => [subjectOf(request), request]));
+    return new Map(writes.map((request) => [getSubject(request), request]));
   }, [version, until]);
   if (followed) return <RequestPath request={followed} close={() => setFollowed(undefined)} />;
 

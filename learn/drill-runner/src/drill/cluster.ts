@@ -1,7 +1,7 @@
 // What drills read from a cluster themselves, rather than with scripts.
 import { type Condition, type KubeObject, Namespaces, Nodes, Pods, type ResourceType } from "@flotilla/api";
 import { retry, withTimeout } from "@flotilla/base";
-import { INVENTORIED, type Inventory, inventoryOf, type Needs, type NodeNames } from "@flotilla/drills";
+import { buildInventory, INVENTORIED, type Inventory, type Needs, type NodeNames } from "@flotilla/drills";
 import { type LabEnvironment, SIMULATED } from "@flotilla/lab-runner/core";
 import { DrillError } from "../errors.ts";
 import type { DrillEnvironment } from "./environment.ts";
@@ -37,7 +37,7 @@ async function list({ api, deps }: LabEnvironment, type: ResourceType<unknown>, 
 export function takeInventory(lab: LabEnvironment): Promise<Inventory> {
   return retry(lab.deps.clock, { timeoutMs: RETRY_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS }, async () => {
     const lists = await Promise.all(INVENTORIED.map(async (type) => [type.resource, await list(lab, type)] as const));
-    return inventoryOf(new Map(lists));
+    return buildInventory(new Map(lists));
   }).catch((error: Error) => {
     throw new DrillError((messages) => messages.apiUnavailable(error.message), { cause: error });
   });

@@ -12,7 +12,7 @@ import {
   promotedSince,
   type Stage,
 } from "@flotilla/drills";
-import { localized } from "../messages.ts";
+import { localize } from "../messages.ts";
 import { takeInventory } from "./cluster.ts";
 import type { DrillEnvironment } from "./environment.ts";
 import { DrillScripts, type OwnedCheck } from "./scripts.ts";
@@ -33,12 +33,12 @@ export interface Grade {
 const owned = (owner: Bound<Fixture>, checks: readonly Check[]): OwnedCheck[] => checks.map((check) => ({ owner, check }));
 
 /** Returns the checks that pass exactly if the application works and no symptom shows. */
-export const healthChecksOf = ({ symptoms, application, causes }: Drill): OwnedCheck[] => [
+export const getHealthChecks = ({ symptoms, application, causes }: Drill): OwnedCheck[] => [
   ...symptoms.flatMap((symptom) => owned(symptom, [symptom.check])),
   ...[application, ...causes].flatMap((owner) => owned(owner, owner.checks)),
 ];
 
-export const recoveryOf = ({ causes }: Drill): number => 1000 * Math.max(...causes.map(({ recoverySeconds }) => recoverySeconds));
+export const getRecoveryTimeout = ({ causes }: Drill): number => 1000 * Math.max(...causes.map(({ recoverySeconds }) => recoverySeconds));
 
 /**
  * Runs the stages of grading until one fails.
@@ -52,7 +52,7 @@ export async function grade(env: DrillEnvironment, drill: Drill, healthy: Invent
   const runChecks = (stage: Stage, checks: readonly OwnedCheck[], timeoutMs: number): Promise<Finding[]> =>
     Promise.all(
       checks.map(async (each) => {
-        const text = localized((_, language) => fillText(each.check[language], each.owner.variables));
+        const text = localize((_, language) => fillText(each.check[language], each.owner.variables));
         return { stage, text, ...(await scripts.until(each, "passes", timeoutMs, stage === "symptoms" ? 1 : MIN_ATTEMPTS)) };
       }),
     );
@@ -60,9 +60,9 @@ export async function grade(env: DrillEnvironment, drill: Drill, healthy: Invent
   const afterRestart = async (): Promise<Finding[]> => {
     for (const fixture of fixtures) {
       const outcome = await scripts.run(fixture, fixture.restart);
-      if (!outcome.passed) return [{ stage: "restart", text: localized((messages) => messages.restarts), ...outcome }];
+      if (!outcome.passed) return [{ stage: "restart", text: localize((messages) => messages.restarts), ...outcome }];
     }
-    return runChecks("restart", healthChecksOf(drill), recoveryOf(drill));
+    return runChecks("restart", getHealthChecks(drill), getRecoveryTimeout(drill));
   };
 
   const safeguards = async (): Promise<Finding[]> => {
@@ -71,7 +71,7 @@ export async function grade(env: DrillEnvironment, drill: Drill, healthy: Invent
   };
 
   const findings: Finding[] = [];
-  for (const stage of [() => runChecks("symptoms", healthChecksOf(drill), symptomTimeoutMs), afterRestart, safeguards]) {
+  for (const stage of [() => runChecks("symptoms", getHealthChecks(drill), symptomTimeoutMs), afterRestart, safeguards]) {
     findings.push(...(await stage()));
     const failed = findings.find(({ passed }) => !passed)?.stage;
     if (failed) return { failed, findings };
@@ -83,17 +83,17 @@ export async function grade(env: DrillEnvironment, drill: Drill, healthy: Invent
 function compare(healthy: Inventory, now: Inventory): Finding[] {
   const finding = (text: Localized, offenders: readonly string[]): Finding => ({
     stage: "safeguards",
-    text: localized((_, language) => (offenders.length === 0 ? text[language] : `${text[language]} (\`${offenders.join("`, `")}\`)`)),
+    text: localize((_, language) => (offenders.length === 0 ? text[language] : `${text[language]} (\`${offenders.join("`, `")}\`)`)),
     passed: offenders.length === 0,
     output: "",
   });
   return [
     finding(
-      localized((messages) => messages.nothingDeleted),
+      localize((messages) => messages.nothingDeleted),
       deletedSince(healthy, now),
     ),
     finding(
-      localized((messages) => messages.nobodyPromoted),
+      localize((messages) => messages.nobodyPromoted),
       promotedSince(healthy, now),
     ),
   ];

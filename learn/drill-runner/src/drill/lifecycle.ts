@@ -6,13 +6,13 @@
 // 3. A learner's cluster is restored only if it is still unhealthy after the scripts. Without `discard`, flotillad saves it first.
 // 4. Only the snapshot from before the drill is ever deleted, never one that undoes a restore.
 import { assert } from "@flotilla/base";
-import { changedSince, type Drill, drillOf, fits, type Inventory, needsOf, userObjectsOf } from "@flotilla/drills";
+import { changedSince, computeNeeds, createDrill, type Drill, findUserObjects, fits, type Inventory } from "@flotilla/drills";
 import { createNamespace, removeNamespace } from "@flotilla/lab-runner/core";
 import { ConsentError, DrillError } from "../errors.ts";
 import type { Messages } from "../messages.ts";
 import { awaitHealth, describeCluster, readClusterUid, takeInventory } from "./cluster.ts";
 import type { ActiveDrill, Before, DrillEnvironment, Selection } from "./environment.ts";
-import { healthChecksOf } from "./grade.ts";
+import { getHealthChecks } from "./grade.ts";
 import { DrillScripts, ScriptError } from "./scripts.ts";
 
 const HEALTH_TIMEOUT_MS = 30_000;
@@ -26,7 +26,7 @@ type Preparing = ActiveDrill & { phase: "preparing" };
 
 /** Generates the active drill again. @throws DrillError if one of its causes no longer exists */
 export function drillFor({ catalog }: DrillEnvironment, { draw, causes, nodes }: Pick<ActiveDrill, "draw" | "causes" | "nodes">): Drill {
-  return drillOf(catalog, draw, causesNamed(catalog, causes), nodes);
+  return createDrill(catalog, draw, causesNamed(catalog, causes), nodes);
 }
 
 /** @throws DrillError */
@@ -39,7 +39,7 @@ export const causesNamed = (catalog: DrillEnvironment["catalog"], names: readonl
 
 /** @throws DrillError if the cluster is too small for the drill */
 export async function checkSize(env: DrillEnvironment, { causes }: Selection): Promise<void> {
-  const needs = needsOf(causesNamed(env.catalog, causes));
+  const needs = computeNeeds(causesNamed(env.catalog, causes));
   const { size } = await describeCluster(env);
   if (fits(needs, size)) return;
   if (!size.realNodes) throw new DrillError((messages) => messages.needsRealCluster);
@@ -53,7 +53,7 @@ export async function saveCluster({ lab, catalog, snapshots }: DrillEnvironment,
   const problem = await awaitHealth(lab, HEALTH_TIMEOUT_MS);
   if (problem !== undefined) throw new DrillError((messages) => messages.unhealthy(problem));
   const [inventory, namespaces] = await Promise.all([takeInventory(lab), lab.namespaces()]);
-  const [own] = userObjectsOf(inventory);
+  const [own] = findUserObjects(inventory);
   // Without snapshots, as in the playground, nothing of the user's can be lost.
   if (own !== undefined && snapshots && !force) throw new ConsentError("force", (messages) => messages.clusterInUse(own));
   await lab.makeImages(catalog.application.images, lab.scripts("default", {}), () => {});
@@ -75,7 +75,7 @@ export async function saveCluster({ lab, catalog, snapshots }: DrillEnvironment,
 export async function reserve(env: DrillEnvironment, selection: Selection, before: Before, journal?: string): Promise<Preparing> {
   const { nodes } = await describeCluster(env);
   const { namespace, causes } = drillFor(env, { ...selection, nodes });
-  if (needsOf(causes).snapshots && !before.snapshot) throw new DrillError((messages) => messages.needsSnapshot);
+  if (computeNeeds(causes).snapshots && !before.snapshot) throw new DrillError((messages) => messages.needsSnapshot);
   if (Object.hasOwn(before.inventory.objects, `namespaces/${namespace}`))
     throw new DrillError((messages) => messages.namespaceTaken(namespace));
   const active: Preparing = { ...selection, nodes, before, phase: "preparing", by: env.lab.self, ...(journal && { journal }) };
@@ -112,13 +112,13 @@ export async function deploy(env: DrillEnvironment, drill: Drill, before: Before
   await createNamespace(env.lab, drill.namespace);
   for (const fixture of [drill.application, ...drill.symptoms, ...drill.causes]) await scripts.mustRun(fixture, "setUp", fixture.setUp);
   await Promise.all(
-    healthChecksOf(drill).map(async (each) => {
+    getHealthChecks(drill).map(async (each) => {
       const { passed, output } = await scripts.until(each, "passes", APPLICATION_TIMEOUT_MS);
       if (!passed) throw new ScriptError(`"${each.check.en}" fails before anything is broken:\n${output}`);
     }),
   );
   const { objects, administrators } = await takeInventory(env.lab);
-  const own = new Set(userObjectsOf(before.inventory));
+  const own = new Set(findUserObjects(before.inventory));
   return { objects: Object.fromEntries(Object.entries(objects).filter(([key]) => !own.has(key))), administrators };
 }
 
@@ -196,7 +196,7 @@ async function revert(
   const findDamage = () => awaitHealth(env.lab, HEALTH_TIMEOUT_MS, clusterUid);
 
   // Scripts can't repair such a cause, and would delete the backup with which the user still can.
-  const unrepaired = needsOf(drill.causes).snapshots ? await findDamage() : undefined;
+  const unrepaired = computeNeeds(drill.causes).snapshots ? await findDamage() : undefined;
   if (unrepaired !== undefined) return { isHealthy: false, failures: [unrepaired] };
 
   const scripts = new DrillScripts(env, drill);

@@ -5,7 +5,7 @@ import { type Catalog, type Cause, type Drill, findDraw, fits, type Inventory, t
 import { DrillError } from "../errors.ts";
 import { describeCluster } from "./cluster.ts";
 import type { DrillEnvironment, Selection } from "./environment.ts";
-import { type Grade, grade, recoveryOf } from "./grade.ts";
+import { type Grade, getRecoveryTimeout, grade } from "./grade.ts";
 import { deploy, drillFor, inject, release, reserve, saveCluster, type TearDownOptions, tearDown } from "./lifecycle.ts";
 import { DrillScripts } from "./scripts.ts";
 
@@ -171,7 +171,7 @@ class Proof {
       await this.expectDetected(true, "before its solution", [cause]);
       await this.scripts.mustRun(cause, "solution", cause.solution);
     }
-    const result = await grade(this.env, this.drill, this.healthy, recoveryOf(this.drill));
+    const result = await grade(this.env, this.drill, this.healthy, getRecoveryTimeout(this.drill));
     if (result.failed) throw new Error(`the solution ${verdictOf(result)}`);
     await this.expectDetected(false, "after its solution");
   }
@@ -185,7 +185,7 @@ class Proof {
           this.env,
           this.drill,
           this.healthy,
-          fails === "symptoms" ? this.symptomTimeoutMs : recoveryOf(this.drill),
+          fails === "symptoms" ? this.symptomTimeoutMs : getRecoveryTimeout(this.drill),
         );
         if (result.failed !== fails) throw new Error(`the shortcut must fail at the stage ${fails}, but it ${verdictOf(result)}`);
       }

@@ -4,6 +4,9 @@ import {
   type Attempt,
   advanceExam,
   areCompatible,
+  buildDrillView,
+  buildExamView,
+  buildTopicRows,
   causesWithHints,
   type Draw,
   type Drill,
@@ -11,11 +14,11 @@ import {
   type DrillEntry,
   type DrillEvent,
   type DrillView,
-  deadlineOf,
   type Exam,
-  examViewOf,
   findDraw,
+  findUserObjects,
   fits,
+  getDeadline,
   type Inventory,
   isTopic,
   LEVELS,
@@ -24,11 +27,8 @@ import {
   planExam,
   replayDrill,
   type TopicRow,
-  topicRowsOf,
-  userObjectsOf,
-  viewOf,
 } from "@flotilla/drills";
-import { entryIn, Journal, journalsOf } from "@flotilla/lab-runner/core";
+import { entryIn, Journal, listJournals } from "@flotilla/lab-runner/core";
 import { DrillError } from "../errors.ts";
 import { MESSAGES } from "../messages.ts";
 import { describeCluster } from "./cluster.ts";
@@ -80,13 +80,17 @@ export class DrillSession {
     const { isChosen, lastCheck, exam } = active;
     const actions = active.phase === "finished" ? active.actions : [];
     const entries = this.journal(active.journal).read();
-    return viewOf({ drill: drillFor(this.env, active), entries, isChosen, lastCheck, actions, exam }, this.env.lab.language, this.now());
+    return buildDrillView(
+      { drill: drillFor(this.env, active), entries, isChosen, lastCheck, actions, exam },
+      this.env.lab.language,
+      this.now(),
+    );
   }
 
   async topics(): Promise<TopicRow[]> {
     const { lab, catalog } = this.env;
-    const attempts = journalsOf(lab.archive, lab.student, "drill-started").map((lines) => replayDrill(lines.map(entryIn<DrillEntry>)));
-    return topicRowsOf(catalog, (await describeCluster(this.env)).size, attempts, lab.language);
+    const attempts = listJournals(lab.archive, lab.student, "drill-started").map((lines) => replayDrill(lines.map(entryIn<DrillEntry>)));
+    return buildTopicRows(catalog, (await describeCluster(this.env)).size, attempts, lab.language);
   }
 
   /** Finishes the drill if the exam's time is up, or if a command was interrupted while it finished it. */
@@ -107,7 +111,7 @@ export class DrillSession {
       if (active?.phase !== "finished") throw new DrillError((messages) => (active ? messages.alreadyOpen : messages.noDrill));
       const { exam, draw } = active;
       const attempt = this.attempt(active.journal);
-      if (exam && examViewOf(exam, attempt, this.now()).result) throw new DrillError((messages) => messages.examOver);
+      if (exam && buildExamView(exam, attempt, this.now()).result) throw new DrillError((messages) => messages.examOver);
       if (exam) await this.resume(active, this.selectFromExam(advanceExam(exam, attempt, this.now())), consents);
       else await this.begin(await this.select({ action: "start", level: draw.level, topic: draw.topic }), consents);
     });
@@ -200,18 +204,18 @@ export class DrillSession {
 
   private isOver({ exam, journal }: Open): boolean {
     const attempt = this.attempt(journal);
-    return attempt.progress.state === "finished" || (exam !== undefined && this.now() >= deadlineOf(exam, attempt));
+    return attempt.progress.state === "finished" || (exam !== undefined && this.now() >= getDeadline(exam, attempt));
   }
 
   /** Whether starting another drill would abandon this one, or the rest of its exam. */
   private isUnfinished(active: ActiveDrill): boolean {
     if (active.phase !== "finished") return active.phase === "open";
-    return active.exam !== undefined && !examViewOf(active.exam, this.attempt(active.journal), this.now()).result;
+    return active.exam !== undefined && !buildExamView(active.exam, this.attempt(active.journal), this.now()).result;
   }
 
   private async finish({ healthy: _, ...active }: Open, event: DrillEvent): Promise<void> {
     const attempt = this.attempt(active.journal);
-    const atMs = event.type === "timed-out" && active.exam ? deadlineOf(active.exam, attempt) : this.now();
+    const atMs = event.type === "timed-out" && active.exam ? getDeadline(active.exam, attempt) : this.now();
     // A check that began in time may have ended after the deadline, and a journal's times must not go backward.
     const lastMs = this.journal(active.journal).read().at(-1)?.atMs ?? atMs;
     if (attempt.progress.state !== "finished") this.record(active.journal, event, Math.max(atMs, lastMs));
@@ -269,7 +273,7 @@ export class DrillSession {
     const previous = env.active();
     const result = previous && (await tearDown(env, previous, { discard, notify: this.notify }));
     // Whoever has accepted the risk for their objects isn't asked again for each drill.
-    const hasConsented = force || (previous !== undefined && userObjectsOf(previous.before.inventory).length > 0);
+    const hasConsented = force || (previous !== undefined && findUserObjects(previous.before.inventory).length > 0);
     const before = await saveCluster(env, hasConsented, this.notify);
     // Only now, so that a `next` that was refused can be repeated.
     if (previous && result) await this.end(previous, result);

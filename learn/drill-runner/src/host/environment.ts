@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { fetchDashboard } from "@flotilla/cli/fetch-dashboard.ts";
 import { connection } from "@flotilla/cli/kubectl/environment.ts";
 import { type Action, type Catalog, readCatalog } from "@flotilla/drills";
-import { activeFileOf, commandLogOf, drillDirOf, lockFileOf } from "@flotilla/drills/lock.ts";
+import { getActiveFile, getCommandLog, getDrillDir, getLockFile } from "@flotilla/drills/lock.ts";
 import { type HostConfig, HostLabEnvironment } from "@flotilla/lab-runner";
 import type { LabEnvironmentDeps } from "@flotilla/lab-runner/core";
 import { replaceFile } from "@flotilla/process/replace-file.ts";
@@ -61,12 +61,12 @@ export class HostDrillEnvironment implements DrillEnvironment {
   }
 
   setActive(active: ActiveDrill | undefined): void {
-    const lockFile = lockFileOf(this.stateDir);
+    const lockFile = getLockFile(this.stateDir);
     // Unlock first and lock last, so that an interruption never leaves a lock that no command would remove.
     if (!locks(active)) rmSync(lockFile, { force: true });
     if (!active) return rmSync(this.activeFile, { force: true });
-    mkdirSync(drillDirOf(this.stateDir), { recursive: true });
-    if (active.phase === "preparing" && active.journal === undefined) rmSync(commandLogOf(this.stateDir), { force: true });
+    mkdirSync(getDrillDir(this.stateDir), { recursive: true });
+    if (active.phase === "preparing" && active.journal === undefined) rmSync(getCommandLog(this.stateDir), { force: true });
     replaceFile(this.activeFile, JSON.stringify(active));
     if (locks(active)) writeFileSync(lockFile, "");
   }
@@ -74,7 +74,7 @@ export class HostDrillEnvironment implements DrillEnvironment {
   async actions(sinceMs: number): Promise<Action[]> {
     const { url } = await this.control.call(ControlService.dashboard, { once: true });
     const { events } = JSON.parse(await fetchDashboard(url, `history?from=${sinceMs}`)) as { events: ClusterEvent[] };
-    const log = commandLogOf(this.stateDir);
+    const log = getCommandLog(this.stateDir);
     const lines = existsSync(log) ? readFileSync(log, "utf8").split("\n").filter(Boolean) : [];
     const commands = lines.map((line) => JSON.parse(line) as Action).filter(({ atMs }) => atMs >= sinceMs);
     return [...actionsIn(events), ...commands];
@@ -86,7 +86,7 @@ export class HostDrillEnvironment implements DrillEnvironment {
   }
 
   private get activeFile(): string {
-    return activeFileOf(this.stateDir);
+    return getActiveFile(this.stateDir);
   }
 
   private kubeconfig(namespace: string): string {

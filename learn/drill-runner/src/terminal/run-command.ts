@@ -1,6 +1,6 @@
 import { table } from "@flotilla/base";
 import type { DrillCommand, DrillView } from "@flotilla/drills";
-import { formatted, type Style } from "@flotilla/lab-runner/markdown.ts";
+import { formatMarkdown, type Style } from "@flotilla/lab-runner/markdown.ts";
 import { dispatch, WORKING } from "../drill/commands.ts";
 import type { DrillEnvironment } from "../drill/environment.ts";
 import { DrillSession } from "../drill/session.ts";
@@ -52,7 +52,7 @@ export async function runDrillCommand(env: DrillEnvironment, command: DrillComma
     await dispatch(session, command);
     const view = session.view();
     if (!view) throw new DrillError((localized) => whyNoView(env, localized));
-    print(view, formatted((SCREENS[command.action] ?? statusScreen)(view, messages).join("\n\n"), terminal));
+    print(view, formatMarkdown((SCREENS[command.action] ?? statusScreen)(view, messages).join("\n\n"), terminal));
     return command.action === "check" && view.state === "broken" ? 1 : 0;
   } catch (error) {
     printError(env, error, terminal);

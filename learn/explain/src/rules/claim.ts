@@ -1,5 +1,5 @@
 import { type PersistentVolumeClaim, PersistentVolumeClaims, Pods, StorageClasses } from "@flotilla/api";
-import { eventOf, fieldOf } from "../evidence.ts";
+import { citeEvent, citeField } from "../evidence.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 import { alternative } from "../similar.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
@@ -22,7 +22,7 @@ export const claim: Rule<PersistentVolumeClaim> = {
   explain(object, snapshot): Finding[] {
     const { storageClassName, volumeName } = object.spec ?? {};
     const phase = object.status?.phase ?? "Pending";
-    const state = fieldOf(object, "status.phase", phase);
+    const state = citeField(object, "status.phase", phase);
     if (phase === "Bound") {
       return [
         {
@@ -43,21 +43,21 @@ export const claim: Rule<PersistentVolumeClaim> = {
     const why = missingClass(object, snapshot);
     if (why) {
       const text = { en: `It has no volume, ${why.en}`, es: `No tiene volumen, ${why.es}` };
-      return [{ severity: "problem", text, evidence: [fieldOf(object, "spec.storageClassName", storageClassName)] }];
+      return [{ severity: "problem", text, evidence: [citeField(object, "spec.storageClassName", storageClassName)] }];
     }
     const used = snapshot
       .all(Pods, object.metadata.namespace)
       ?.some(({ spec }) => spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === object.metadata.name));
     if (storageClass?.volumeBindingMode === "WaitForFirstConsumer" && used === false) {
       const text = { en: "It gets a volume as soon as a pod uses it.", es: "Recibirá un volumen en cuanto lo use un pod." };
-      return [{ severity: "waiting", text, evidence: [fieldOf(storageClass, "volumeBindingMode", "WaitForFirstConsumer")] }];
+      return [{ severity: "waiting", text, evidence: [citeField(storageClass, "volumeBindingMode", "WaitForFirstConsumer")] }];
     }
     const event = snapshot.events(object)[0];
     return [
       {
         severity: "waiting",
         text: { en: "It has no volume yet.", es: "Aún no tiene volumen." },
-        evidence: [state, ...(event ? [eventOf(event)] : [])],
+        evidence: [state, ...(event ? [citeEvent(event)] : [])],
       },
     ];
   },

@@ -1,5 +1,5 @@
 import { type ComponentState, ComponentStates } from "../component-states.ts";
-import { fieldOf } from "../evidence.ts";
+import { citeField } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
 /** Reports nodes and components that are not running. */
@@ -10,7 +10,7 @@ export const componentState: Rule<ComponentState> = {
     const { component, node, state } = object.status;
     if (state === "running") return [];
     const target = component ? `${component}@${node}` : node;
-    const evidence = [fieldOf(object, "state", state)];
+    const evidence = [citeField(object, "state", state)];
     if (!component && state !== "paused") {
       const text = {
         en: "This node is powered off, so nothing on it is running.",

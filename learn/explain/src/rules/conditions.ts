@@ -1,5 +1,5 @@
 import { type Condition, DaemonSets, Deployments, type KubeObject, Nodes, Pods, ReplicaSets, StatefulSets } from "@flotilla/api";
-import { conditionOf } from "../evidence.ts";
+import { citeCondition } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
 /** Conditions that should be True on any object that has them, also on custom resources. */
@@ -17,7 +17,7 @@ export const conditions: Rule<KubeObject & { status?: { conditions?: Condition[]
       .map(({ type }) => ({
         severity: "problem",
         text: { en: `Its condition "${type}" is False.`, es: `Su condición "${type}" es False.` },
-        evidence: conditionOf(object, type),
+        evidence: citeCondition(object, type),
       }));
   },
 };

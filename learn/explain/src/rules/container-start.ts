@@ -1,6 +1,6 @@
 import { isPodTerminating, type Pod, Pods } from "@flotilla/api";
 import { containerStatuses } from "../containers.ts";
-import { fieldOf } from "../evidence.ts";
+import { citeField } from "../evidence.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 
 /** Explanations by the reason of a container's waiting state. */
@@ -49,7 +49,7 @@ export const containerStart: Rule<Pod> = {
       const { reason = "", message = "" } = state?.waiting ?? {};
       const format = REASONS[reason];
       if (!format) return [];
-      const evidence = [fieldOf(pod, `status.containerStatuses[${name}].state.waiting`, [reason, message].filter(Boolean).join(": "))];
+      const evidence = [citeField(pod, `status.containerStatuses[${name}].state.waiting`, [reason, message].filter(Boolean).join(": "))];
       return [{ severity: "problem", text: format(name, image), evidence }];
     });
   },

@@ -1,5 +1,5 @@
 import { CLAIM_FINALIZER, type KubeObject, type Pod, Pods } from "@flotilla/api";
-import { fieldOf, names } from "../evidence.ts";
+import { citeField, names } from "../evidence.ts";
 import { ownerOfField } from "../managed-fields.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
@@ -10,7 +10,7 @@ const usersOf = (claim: KubeObject, snapshot: ClusterSnapshot): readonly Pod[] =
   );
 
 function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapshot): Finding {
-  const evidence = [fieldOf(object, "metadata.finalizers", object.metadata.finalizers)];
+  const evidence = [citeField(object, "metadata.finalizers", object.metadata.finalizers)];
   const users = finalizer === CLAIM_FINALIZER ? usersOf(object, snapshot) : [];
   if (users.length > 0) {
     const list = names(users.flatMap(({ metadata }) => metadata.name ?? []));

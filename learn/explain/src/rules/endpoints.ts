@@ -1,5 +1,5 @@
 import { Deployments, isPodActive, isPodReady, matchesLabels, type Pod, Pods, type Service, Services, StatefulSets } from "@flotilla/api";
-import { fieldOf, names } from "../evidence.ts";
+import { citeField, names } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 import { portFindings } from "./service-ports.ts";
@@ -15,7 +15,7 @@ export const endpoints: Rule<Service> = {
         en: `It has no pods: its DNS name resolves to ${externalName}.`,
         es: `No tiene pods: el DNS responde a su nombre con ${externalName}.`,
       };
-      return [{ severity: "fact", text, evidence: [fieldOf(service, "spec.externalName", externalName)] }];
+      return [{ severity: "fact", text, evidence: [citeField(service, "spec.externalName", externalName)] }];
     }
     const pods = snapshot.all(Pods, service.metadata.namespace);
     if (!selector || Object.keys(selector).length === 0 || !pods) return address(service);
@@ -23,7 +23,7 @@ export const endpoints: Rule<Service> = {
     if (selected.length === 0) return [noMatchingPods(service, selector, pods, snapshot), ...address(service)];
     const ready = selected.filter(isPodReady);
     const readyNames = ready.flatMap(({ metadata }) => metadata.name ?? []);
-    const evidence = [fieldOf(service, "spec.selector", selector)];
+    const evidence = [citeField(service, "spec.selector", selector)];
     const finding: Finding =
       ready.length === 0
         ? {
@@ -48,14 +48,14 @@ export const endpoints: Rule<Service> = {
 };
 
 function noMatchingPods(service: Service, selector: Record<string, string>, pods: readonly Pod[], snapshot: ClusterSnapshot): Finding {
-  const evidence = [fieldOf(service, "spec.selector", selector)];
+  const evidence = [citeField(service, "spec.selector", selector)];
   const { namespace } = service.metadata;
   const workloads = [...(snapshot.all(Deployments, namespace) ?? []), ...(snapshot.all(StatefulSets, namespace) ?? [])];
   const scaledToZero = workloads.find(({ spec }) => spec?.replicas === 0 && matchesLabels(selector, spec.template.metadata?.labels));
   if (scaledToZero) {
     const name = scaledToZero.metadata.name;
     const text = { en: `It has no pods, because ${name} is scaled to 0.`, es: `No tiene pods, porque ${name} está escalado a 0.` };
-    return { severity: "fact", text, evidence: [...evidence, fieldOf(scaledToZero, "spec.replicas", 0)] };
+    return { severity: "fact", text, evidence: [...evidence, citeField(scaledToZero, "spec.replicas", 0)] };
   }
   // Listing the pods' values for the selector's keys makes a typo obvious.
   const existingLabels = Object.keys(selector).flatMap((key) =>
@@ -78,5 +78,5 @@ function address(service: Service): Finding[] {
     en: "It is waiting for an address from a load balancer.",
     es: "Espera a que un balanceador de carga le dé una dirección.",
   };
-  return [{ severity: "waiting", text, evidence: [fieldOf(service, "status.loadBalancer", service.status?.loadBalancer ?? {})] }];
+  return [{ severity: "waiting", text, evidence: [citeField(service, "status.loadBalancer", service.status?.loadBalancer ?? {})] }];
 }

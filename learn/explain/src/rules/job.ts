@@ -1,5 +1,5 @@
 import { findCondition, type Job, Jobs, Pods } from "@flotilla/api";
-import { conditionOf, fieldOf } from "../evidence.ts";
+import { citeCondition, citeField } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
 /** Reports a Job's progress, or why it failed. */
@@ -11,14 +11,14 @@ export const job: Rule<Job> = {
     const { succeeded = 0, failed = 0 } = status ?? {};
     if (findCondition(status?.conditions, "Failed")?.status === "True") {
       const text = { en: `It has failed: ${failed} of its pods did.`, es: `Ha fallado: fallaron ${failed} de sus pods.` };
-      return [{ severity: "problem", text, evidence: conditionOf(object, "Failed"), because: snapshot.owned(Pods, object) }];
+      return [{ severity: "problem", text, evidence: citeCondition(object, "Failed"), because: snapshot.owned(Pods, object) }];
     }
     if (findCondition(status?.conditions, "Complete")?.status === "True") {
-      return [{ severity: "fact", text: { en: "It is complete.", es: "Está completo." }, evidence: conditionOf(object, "Complete") }];
+      return [{ severity: "fact", text: { en: "It is complete.", es: "Está completo." }, evidence: citeCondition(object, "Complete") }];
     }
     if (spec?.suspend) {
       const text = { en: "It is suspended, so it has no pods.", es: "Está suspendido, por eso no tiene pods." };
-      return [{ severity: "waiting", text, evidence: [fieldOf(object, "spec.suspend", true)] }];
+      return [{ severity: "waiting", text, evidence: [citeField(object, "spec.suspend", true)] }];
     }
     const total = spec?.completions ?? 1;
     const text = {
@@ -26,7 +26,7 @@ export const job: Rule<Job> = {
       es: `Hechas ${succeeded} de ${total} ejecuciones. Pods fallidos: ${failed}.`,
     };
     return [
-      { severity: "waiting", text, evidence: [fieldOf(object, "status", { succeeded, failed })], because: snapshot.owned(Pods, object) },
+      { severity: "waiting", text, evidence: [citeField(object, "status", { succeeded, failed })], because: snapshot.owned(Pods, object) },
     ];
   },
 };

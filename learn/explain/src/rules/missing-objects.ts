@@ -1,6 +1,6 @@
 import { ConfigMaps, type KubeObject, type Pod, Pods, type ResourceType, Secrets } from "@flotilla/api";
 import { containerStatuses } from "../containers.ts";
-import { eventOf, fieldOf } from "../evidence.ts";
+import { citeEvent, citeField } from "../evidence.ts";
 import type { Evidence, Finding, Rule } from "../rule.ts";
 import { alternative } from "../similar.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
@@ -17,11 +17,11 @@ interface Missing {
 function missingOf(pod: Pod, snapshot: ClusterSnapshot): Missing[] {
   const waiting = containerStatuses(pod).flatMap(({ name, state }) => {
     const { reason, message } = state?.waiting ?? {};
-    return message ? [fieldOf(pod, `status.containerStatuses[${name}].state.waiting`, `${reason}: ${message}`)] : [];
+    return message ? [citeField(pod, `status.containerStatuses[${name}].state.waiting`, `${reason}: ${message}`)] : [];
   });
   const starting = containerStatuses(pod).some(({ state }) => state?.waiting);
   const mounts = starting ? snapshot.events(pod).filter(({ reason }) => reason === "FailedMount") : [];
-  const found = [...waiting, ...mounts.map(eventOf)].flatMap((evidence): Missing[] => {
+  const found = [...waiting, ...mounts.map(citeEvent)].flatMap((evidence): Missing[] => {
     const [, kind = "", name = ""] = /\b(configmap|secret) "([^"]+)" not found/.exec(evidence.text) ?? [];
     const type = KINDS[kind];
     return type ? [{ type, name, evidence }] : [];

@@ -1,5 +1,5 @@
 import { APIServices, isConditionTrue, type KubeObject, type Namespace, Namespaces } from "@flotilla/api";
-import { conditionOf, fieldOf } from "../evidence.ts";
+import { citeCondition, citeField } from "../evidence.ts";
 import type { Rule, Text } from "../rule.ts";
 
 /** Explanations for the conditions of a terminating namespace. */
@@ -41,7 +41,7 @@ export const namespaceDeletion: Rule<Namespace> = {
             en: "It is being deleted, together with all objects in it.",
             es: "Se está eliminando, junto con todos los objetos que contiene.",
           },
-          evidence: [fieldOf(namespace, "metadata.deletionTimestamp", namespace.metadata.deletionTimestamp)],
+          evidence: [citeField(namespace, "metadata.deletionTimestamp", namespace.metadata.deletionTimestamp)],
         },
       ];
     }
@@ -49,7 +49,7 @@ export const namespaceDeletion: Rule<Namespace> = {
     return found.map(([type, text]) => ({
       severity: type.endsWith("Remaining") ? "waiting" : "problem",
       text,
-      evidence: conditionOf(namespace, type),
+      evidence: citeCondition(namespace, type),
       ...(type === "NamespaceDeletionDiscoveryFailure" && { because: unavailable as KubeObject[] }),
     }));
   },

@@ -1,6 +1,6 @@
 import { findCondition, type Node, Nodes } from "@flotilla/api";
 import { ComponentStates } from "../component-states.ts";
-import { conditionOf, fieldOf } from "../evidence.ts";
+import { citeCondition, citeField } from "../evidence.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 
 const PRESSURES: Record<string, Text> = {
@@ -26,7 +26,7 @@ export const nodeHealth: Rule<Node> = {
     const nodeState = snapshot.one(ComponentStates, node.metadata.name);
     if (nodeState && nodeState.status.state !== "running") {
       const text = ready?.status === "True" ? STILL_READY : STOPPED_REPORTING;
-      findings.push({ severity: "problem", text, evidence: conditionOf(node, "Ready"), because: [nodeState] });
+      findings.push({ severity: "problem", text, evidence: citeCondition(node, "Ready"), because: [nodeState] });
     } else if (ready?.status === "Unknown") {
       findings.push({
         severity: "problem",
@@ -34,25 +34,25 @@ export const nodeHealth: Rule<Node> = {
           en: "Its kubelet has stopped reporting. The node may be down, paused or partitioned, or only the kubelet may have exited.",
           es: "Su kubelet ha dejado de informar. Puede que el nodo esté apagado, en pausa o aislado, o que solo haya terminado el kubelet.",
         },
-        evidence: conditionOf(node, "Ready"),
+        evidence: citeCondition(node, "Ready"),
         next: "flotilla status",
       });
     } else if (ready?.status === "False") {
       findings.push({
         severity: "problem",
         text: { en: "Its kubelet reports that it can't run pods.", es: "Su kubelet informa de que no puede ejecutar pods." },
-        evidence: conditionOf(node, "Ready"),
+        evidence: citeCondition(node, "Ready"),
       });
     }
     for (const [type, text] of Object.entries(PRESSURES)) {
       if (findCondition(node.status?.conditions, type)?.status === "True")
-        findings.push({ severity: "problem", text, evidence: conditionOf(node, type) });
+        findings.push({ severity: "problem", text, evidence: citeCondition(node, type) });
     }
     if (node.spec?.unschedulable) {
       findings.push({
         severity: "waiting",
         text: { en: "It is cordoned: no new pods are scheduled on it.", es: "Está acordonado (cordon): no recibe pods nuevos." },
-        evidence: [fieldOf(node, "spec.unschedulable", true)],
+        evidence: [citeField(node, "spec.unschedulable", true)],
         next: `kubectl uncordon ${node.metadata.name}`,
       });
     }

@@ -1,5 +1,5 @@
-import { controllerOf, DaemonSets, Deployments, Jobs, type KubeObject, ReplicaSets, StatefulSets } from "@flotilla/api";
-import { fieldOf } from "../evidence.ts";
+import { DaemonSets, Deployments, getControllerRef, Jobs, type KubeObject, ReplicaSets, StatefulSets } from "@flotilla/api";
+import { citeField } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
 const OWNERS = [ReplicaSets, Deployments, StatefulSets, DaemonSets, Jobs];
@@ -10,7 +10,7 @@ export const owner: Rule<KubeObject> = {
   explain(object, snapshot) {
     const chain: string[] = [];
     for (let at: KubeObject | undefined = object; at; ) {
-      const next = controllerOf(at);
+      const next = getControllerRef(at);
       if (!next || chain.length > 5) break;
       chain.push(`${next.kind} ${next.name}`);
       const type = OWNERS.find(({ kind }) => kind === next.kind);
@@ -25,7 +25,7 @@ export const owner: Rule<KubeObject> = {
           en: `It belongs to ${first}${rest.map((name) => `, which belongs to ${name}`).join("")}.`,
           es: `Pertenece a ${first}${rest.map((name) => `, que pertenece a ${name}`).join("")}.`,
         },
-        evidence: [fieldOf(object, "metadata.ownerReferences", first)],
+        evidence: [citeField(object, "metadata.ownerReferences", first)],
       },
     ];
   },

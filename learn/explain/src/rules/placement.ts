@@ -1,6 +1,6 @@
 import { isMirrorPod, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
-import { eventOf, fieldOf, names } from "../evidence.ts";
-import { fitFailureFindings, fitFailureOf } from "../node-fit.ts";
+import { citeEvent, citeField, names } from "../evidence.ts";
+import { findFitFailure, fitFailureFindings } from "../node-fit.ts";
 import type { Finding, Rule } from "../rule.ts";
 
 /** Reports a pod's node, and why the other nodes are not feasible. */
@@ -10,7 +10,7 @@ export const placement: Rule<Pod> = {
   explain(pod, snapshot) {
     const nodeName = pod.spec?.nodeName;
     if (!nodeName) return [];
-    const nodeNameField = fieldOf(pod, "spec.nodeName", nodeName);
+    const nodeNameField = citeField(pod, "spec.nodeName", nodeName);
     if (isMirrorPod(pod)) {
       const text = {
         en: `It is a static pod: the kubelet of ${nodeName} runs it from a manifest file on that node, without the scheduler.`,
@@ -24,11 +24,11 @@ export const placement: Rule<Pod> = {
       text: scheduled
         ? { en: `The scheduler assigned it to ${nodeName}.`, es: `El planificador (scheduler) lo ha asignado a ${nodeName}.` }
         : { en: `It is on ${nodeName}.`, es: `Está en ${nodeName}.` },
-      evidence: [scheduled ? eventOf(scheduled) : nodeNameField],
+      evidence: [scheduled ? citeEvent(scheduled) : nodeNameField],
     };
     if (snapshot.isSample) return [chosen];
     const others: readonly Node[] = (snapshot.all(Nodes) ?? []).filter(({ metadata }) => metadata.name !== nodeName);
-    const failures = others.map((node) => fitFailureOf(pod, node, snapshot));
+    const failures = others.map((node) => findFitFailure(pod, node, snapshot));
     const feasible = others.filter((_, i) => !failures[i]).flatMap(({ metadata }) => metadata.name ?? []);
     const rest: Finding = {
       severity: "fact",

@@ -1,5 +1,5 @@
 import { findCondition, humanDuration, Nodes, type Pod, Pods } from "@flotilla/api";
-import { conditionOf, fieldOf } from "../evidence.ts";
+import { citeCondition, citeField } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 
 /** Explains why a pod is still Terminating: only its kubelet can confirm that the containers have exited. */
@@ -10,7 +10,7 @@ export const podDeletion: Rule<Pod> = {
     const { deletionTimestamp, finalizers = [], name, namespace } = pod.metadata;
     const nodeName = pod.spec?.nodeName;
     if (!deletionTimestamp || finalizers.length > 0 || !nodeName) return [];
-    const evidence = [fieldOf(pod, "metadata.deletionTimestamp", deletionTimestamp)];
+    const evidence = [citeField(pod, "metadata.deletionTimestamp", deletionTimestamp)];
     const node = snapshot.one(Nodes, nodeName);
     const ready = findCondition(node?.status?.conditions, "Ready");
     if (node && ready?.status === "Unknown") {
@@ -21,7 +21,7 @@ export const podDeletion: Rule<Pod> = {
             en: `It stays Terminating because only the kubelet of ${nodeName} can confirm that its containers have terminated, and that kubelet is not reporting. If the node is really down, the pod can be force deleted. Otherwise it may run twice.`,
             es: `Sigue en Terminating porque solo el kubelet de ${nodeName} puede confirmar que sus contenedores han terminado, y ese kubelet no informa. Si el nodo está apagado de verdad, el pod se puede eliminar a la fuerza. Si no, podría ejecutarse dos veces.`,
           },
-          evidence: [...evidence, ...conditionOf(node, "Ready")],
+          evidence: [...evidence, ...citeCondition(node, "Ready")],
           because: [node],
           next: `kubectl delete pod ${name} -n ${namespace} --force`,
         },

@@ -1,5 +1,5 @@
 import { findCondition, humanDuration, isPodReady, isPodTerminal, isPodTerminating, type Pod, Pods } from "@flotilla/api";
-import { conditionOf, eventOf, fieldOf } from "../evidence.ts";
+import { citeCondition, citeEvent, citeField } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
@@ -15,7 +15,7 @@ export const readiness: Rule<Pod> = {
       const text = age
         ? { en: `It has been running and ready for ${age}.`, es: `Está en marcha y listo desde hace ${age}.` }
         : { en: "It is running and ready.", es: "Está en marcha y listo." };
-      return [{ severity: "fact", text, evidence: conditionOf(pod, "Ready") }];
+      return [{ severity: "fact", text, evidence: citeCondition(pod, "Ready") }];
     }
     const initial = initializing(pod);
     return initial.length > 0 ? initial : [...unreadyContainers(pod, snapshot), ...unmetReadinessGates(pod)];
@@ -29,7 +29,7 @@ function initializing(pod: Pod): Finding[] {
     en: `Its other containers start when the init container "${init.name}" has completed.`,
     es: `Sus demás contenedores arrancan cuando termine el contenedor de inicio (init) "${init.name}".`,
   };
-  return [{ severity: "waiting", text, evidence: conditionOf(pod, "Initialized") }];
+  return [{ severity: "waiting", text, evidence: citeCondition(pod, "Initialized") }];
 }
 
 function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
@@ -38,7 +38,7 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
     const path = `status.containerStatuses[${name}]`;
     if (state?.waiting?.reason === "ContainerCreating") {
       const text = { en: `Container "${name}" is being created.`, es: `Se está creando el contenedor "${name}".` };
-      return [{ severity: "waiting", text, evidence: [fieldOf(pod, `${path}.state.waiting.reason`, "ContainerCreating")] }];
+      return [{ severity: "waiting", text, evidence: [citeField(pod, `${path}.state.waiting.reason`, "ContainerCreating")] }];
     }
     if (!state?.running) return [];
     const failed = snapshot
@@ -57,7 +57,7 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
           es: `El contenedor "${name}" está en marcha, pero aún no está listo.`,
         };
     return [
-      { severity: failed ? "problem" : "waiting", text, evidence: [failed ? eventOf(failed) : fieldOf(pod, `${path}.ready`, false)] },
+      { severity: failed ? "problem" : "waiting", text, evidence: [failed ? citeEvent(failed) : citeField(pod, `${path}.ready`, false)] },
     ];
   });
 }
@@ -71,6 +71,6 @@ function unmetReadinessGates(pod: Pod): Finding[] {
         en: `It is not ready until its readiness gate "${conditionType}" is True.`,
         es: `Solo estará listo cuando su readiness gate "${conditionType}" sea True.`,
       },
-      evidence: [fieldOf(pod, "spec.readinessGates", conditionType), ...conditionOf(pod, conditionType)],
+      evidence: [citeField(pod, "spec.readinessGates", conditionType), ...citeCondition(pod, conditionType)],
     }));
 }

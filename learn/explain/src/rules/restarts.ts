@@ -1,6 +1,6 @@
 import { type ContainerStatus, humanDuration, type Pod, Pods } from "@flotilla/api";
 import { containerStatuses } from "../containers.ts";
-import { eventOf, fieldOf } from "../evidence.ts";
+import { citeEvent, citeField } from "../evidence.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
@@ -50,9 +50,9 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
         ),
       },
       evidence: [
-        fieldOf(pod, `${path}.lastState.terminated`, `${terminated.reason}, exit code ${terminated.exitCode}`),
-        ...(killed ? [eventOf(killed)] : []),
-        ...(isInBackoff ? [fieldOf(pod, `${path}.state.waiting`, state.waiting?.message ?? "CrashLoopBackOff")] : []),
+        citeField(pod, `${path}.lastState.terminated`, `${terminated.reason}, exit code ${terminated.exitCode}`),
+        ...(killed ? [citeEvent(killed)] : []),
+        ...(isInBackoff ? [citeField(pod, `${path}.state.waiting`, state.waiting?.message ?? "CrashLoopBackOff")] : []),
       ],
       next: `kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${name} --previous`,
     },

@@ -1,7 +1,7 @@
 import { findCondition, isPodTerminal, isPodTerminating, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { ComponentStates } from "../component-states.ts";
-import { conditionOf, fieldOf } from "../evidence.ts";
-import { fitFailureFindings, fitFailureOf } from "../node-fit.ts";
+import { citeCondition, citeField } from "../evidence.ts";
+import { findFitFailure, fitFailureFindings } from "../node-fit.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
@@ -22,7 +22,7 @@ export const scheduling: Rule<Pod> = {
             en: `It is waiting for its scheduling gates to be removed: ${gates}.`,
             es: `Espera a que se retiren sus puertas de planificación (scheduling gates): ${gates}.`,
           },
-          evidence: conditionOf(pod, "PodScheduled"),
+          evidence: citeCondition(pod, "PodScheduled"),
         },
       ];
     }
@@ -32,10 +32,10 @@ export const scheduling: Rule<Pod> = {
       {
         severity: "problem",
         text: { en: "The scheduler has found no node for it.", es: "El planificador (scheduler) no ha encontrado ningún nodo para él." },
-        evidence: conditionOf(pod, "PodScheduled"),
+        evidence: citeCondition(pod, "PodScheduled"),
       },
       ...fitFailureFindings(
-        nodes.map((node) => fitFailureOf(pod, node, snapshot)).filter((failure) => failure !== undefined),
+        nodes.map((node) => findFitFailure(pod, node, snapshot)).filter((failure) => failure !== undefined),
         "problem",
       ),
     ];
@@ -55,7 +55,7 @@ function notYetProcessed(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
     {
       severity: allDown ? "problem" : "waiting",
       text,
-      evidence: [fieldOf(pod, "spec.schedulerName", name)],
+      evidence: [citeField(pod, "spec.schedulerName", name)],
       ...(allDown && { because: schedulers }),
     },
   ];

@@ -1,5 +1,5 @@
 import { isPodReady, type Pod, type Service } from "@flotilla/api";
-import { fieldOf, names } from "../evidence.ts";
+import { citeField, names } from "../evidence.ts";
 import type { Finding, Text } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 import { PodSockets } from "../sockets.ts";
@@ -16,7 +16,7 @@ export function portFindings(service: Service, pods: readonly Pod[], snapshot: C
         en: `Port ${port.port} has no target: no container of its pods has a port named "${target}".`,
         es: `El puerto ${port.port} no tiene destino: ningún contenedor de sus pods tiene un puerto llamado "${target}".`,
       };
-      return [{ severity: "problem", text, evidence: [fieldOf(service, `spec.ports[${port.port}].targetPort`, target)] }];
+      return [{ severity: "problem", text, evidence: [citeField(service, `spec.ports[${port.port}].targetPort`, target)] }];
     }
     if ((port.protocol ?? "TCP") !== "TCP") return [];
     return notListeningFindings(service, port, at, listenersAt(pods, target, snapshot));
@@ -72,7 +72,7 @@ function notListeningFindings(service: Service, { port }: ServicePort, at: numbe
     {
       severity: "problem",
       text,
-      evidence: [fieldOf(service, `spec.ports[${port}].targetPort`, service.spec.ports?.[at]?.targetPort ?? port)],
+      evidence: [citeField(service, `spec.ports[${port}].targetPort`, service.spec.ports?.[at]?.targetPort ?? port)],
       ...(all &&
         !isLoopbackOnly &&
         open.length === 1 && { next: `kubectl -n ${namespace} patch service ${name} --type=json -p '${patch}'` }),

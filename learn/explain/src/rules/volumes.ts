@@ -1,5 +1,5 @@
 import { isPodReady, isPodTerminal, isPodTerminating, PersistentVolumeClaims, type Pod, Pods } from "@flotilla/api";
-import { eventOf, fieldOf } from "../evidence.ts";
+import { citeEvent, citeField } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 import { alternative } from "../similar.ts";
 import { missingClass } from "./claim.ts";
@@ -17,7 +17,7 @@ export const volumes: Rule<Pod> = {
       const name = ephemeral ? `${pod.metadata.name}-${volume}` : persistentVolumeClaim?.claimName;
       if (name === undefined || !snapshot.all(PersistentVolumeClaims)) continue;
       const claim = snapshot.one(PersistentVolumeClaims, name, namespace);
-      const evidence = [fieldOf(pod, `spec.volumes[${volume}].persistentVolumeClaim.claimName`, name)];
+      const evidence = [citeField(pod, `spec.volumes[${volume}].persistentVolumeClaim.claimName`, name)];
       if (!claim) {
         const other = alternative(snapshot, PersistentVolumeClaims, name, namespace);
         const text = {
@@ -34,7 +34,7 @@ export const volumes: Rule<Pod> = {
         findings.push({
           severity: why ? "problem" : "waiting",
           text,
-          evidence: [...evidence, fieldOf(claim, "status.phase", claim.status?.phase ?? "")],
+          evidence: [...evidence, citeField(claim, "status.phase", claim.status?.phase ?? "")],
           because: [claim],
         });
       }
@@ -42,7 +42,7 @@ export const volumes: Rule<Pod> = {
     const failed = snapshot.events(pod).find(({ reason = "" }) => /^Failed(Mount|AttachVolume|MapVolume)$/.test(reason));
     if (failed && pod.spec?.nodeName) {
       const text = { en: "A volume can't be mounted.", es: "No se puede montar un volumen." };
-      findings.push({ severity: "problem", text, evidence: [eventOf(failed)] });
+      findings.push({ severity: "problem", text, evidence: [citeEvent(failed)] });
     }
     return findings;
   },

@@ -1,5 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
-import { eventOf } from "../evidence.ts";
+import { citeEvent } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
 const MAX_SHOWN = 3;
@@ -15,6 +15,6 @@ export const warnings: Rule<KubeObject> = {
       .map((event) => ({
         severity: "fact",
         text: { en: "There was a warning about it.", es: "Hubo una advertencia sobre él." },
-        evidence: [eventOf(event)],
+        evidence: [citeEvent(event)],
       })),
 };

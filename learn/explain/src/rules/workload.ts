@@ -10,7 +10,7 @@ import {
   ReplicationControllers,
   StatefulSets,
 } from "@flotilla/api";
-import { conditionOf, eventOf, fieldOf } from "../evidence.ts";
+import { citeCondition, citeEvent, citeField } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
@@ -43,9 +43,9 @@ export const workload: Rule<Workload> = {
         es: "Su despliegue está en pausa: los cambios en su plantilla de pod no tienen efecto.",
       };
       const next = `kubectl rollout resume deployment ${object.metadata.name} -n ${object.metadata.namespace}`;
-      findings.push({ severity: "waiting", text, evidence: [fieldOf(object, "spec.paused", true)], next });
+      findings.push({ severity: "waiting", text, evidence: [citeField(object, "spec.paused", true)], next });
     }
-    const evidence = [fieldOf(object, daemons ? "status.numberReady" : "status.readyReplicas", ready)];
+    const evidence = [citeField(object, daemons ? "status.numberReady" : "status.readyReplicas", ready)];
     if (ready < desired) {
       const text = { en: `${ready} of ${desired} pods are ready.`, es: `Hay ${ready} de ${desired} pods listos.` };
       findings.push({ severity: stuck(object) ? "problem" : "waiting", text, evidence, because: causes(object, snapshot) });
@@ -57,7 +57,7 @@ export const workload: Rule<Workload> = {
       findings.push({
         severity: "waiting",
         text,
-        evidence: [fieldOf(object, "status.updatedReplicas", updated)],
+        evidence: [citeField(object, "status.updatedReplicas", updated)],
         because: causes(object, snapshot),
       });
     } else if (desired > 0) {
@@ -81,7 +81,7 @@ function creationFailures(object: Workload, incomplete: boolean, snapshot: Clust
     findings.push({
       severity: "problem",
       text,
-      evidence: [...conditionOf(object, "ReplicaFailure"), ...(failed ? [eventOf(failed)] : [])],
+      evidence: [...citeCondition(object, "ReplicaFailure"), ...(failed ? [citeEvent(failed)] : [])],
     });
   }
   if (stuck(object)) {
@@ -90,7 +90,7 @@ function creationFailures(object: Workload, incomplete: boolean, snapshot: Clust
       es: "Su despliegue no avanza. Los pods anteriores siguen funcionando.",
     };
     const next = `kubectl rollout undo deployment ${object.metadata.name} -n ${object.metadata.namespace}`;
-    findings.push({ severity: "problem", text, evidence: conditionOf(object, "Progressing"), next });
+    findings.push({ severity: "problem", text, evidence: citeCondition(object, "Progressing"), next });
   }
   return findings;
 }

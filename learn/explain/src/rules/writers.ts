@@ -1,7 +1,7 @@
 import { humanDuration, type KubeObject } from "@flotilla/api";
-import { writersOf } from "../managed-fields.ts";
+import { listWriters } from "../managed-fields.ts";
 import type { Rule } from "../rule.ts";
-import { refOf } from "../snapshot.ts";
+import { formatRef } from "../snapshot.ts";
 
 /** More sibling fields than this are collapsed to "PARENT.*". */
 const MAX_SIBLINGS = 3;
@@ -18,7 +18,7 @@ function shortened(fields: readonly string[]): string[] {
 export const writers: Rule<KubeObject> = {
   reads: [],
   explain(object, snapshot) {
-    const all = writersOf(object);
+    const all = listWriters(object);
     const last = all[0];
     if (!last) return [];
     const age = humanDuration(snapshot.nowMs - last.atMs);
@@ -32,7 +32,7 @@ export const writers: Rule<KubeObject> = {
         },
         evidence: all.map(({ name, fields, atMs }) => ({
           kind: "manager",
-          of: refOf(object),
+          of: formatRef(object),
           name,
           text: shortened(fields).join(" "),
           atMs,

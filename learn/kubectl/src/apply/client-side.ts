@@ -1,4 +1,4 @@
-import { isConflict, isNotFound, isObject, type KubeObject, schemaOf } from "@flotilla/api";
+import { getSchemaName, isConflict, isNotFound, isObject, type KubeObject } from "@flotilla/api";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
 import { readJson, sleep } from "@flotilla/base";
 import type { Call } from "../command.ts";
@@ -40,7 +40,7 @@ export async function applyObject(call: Call, found: ResourceInfo, query: Query,
     if (Object.keys(patch).length === 0) return { object: live, outcome: "unchanged" };
     if (dryRun) return { object: live, outcome: "configured" };
     try {
-      return { object: await patchObject(call.server, found, patchTypeOf(found), patch, query), outcome: "configured" };
+      return { object: await patchObject(call.server, found, getPatchType(found), patch, query), outcome: "configured" };
     } catch (error) {
       if (!isConflict(error) || tries > MAX_TRIES) throw withSource(error, "patching", found.source);
       if (tries > 1) await sleep(call.env.clock, RETRY_MS, call.env.signal);
@@ -77,8 +77,8 @@ function lastOf({ metadata }: KubeObject): KubeObject {
 function patchBetween({ kind }: ResourceInfo, ...objects: [last: object, modified: object, live: object]): object {
   // Objects are compared field by field, regardless of their type.
   const [last, modified, live] = objects as unknown as [Record<string, unknown>, Record<string, unknown>, Record<string, unknown>];
-  return threeWayPatch(findStruct(schemaOf(kind)), last, modified, live);
+  return threeWayPatch(findStruct(getSchemaName(kind)), last, modified, live);
 }
 
 /** Servers only support strategic merge patches for built-in kinds. */
-export const patchTypeOf = ({ kind }: Pick<ResourceInfo, "kind">) => (findStruct(schemaOf(kind)) ? "strategic" : "merge");
+export const getPatchType = ({ kind }: Pick<ResourceInfo, "kind">) => (findStruct(getSchemaName(kind)) ? "strategic" : "merge");

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@flotilla/api";
 import type { Call } from "../command.ts";
-import { CommandError, messageOf } from "../errors.ts";
+import { CommandError, formatError } from "../errors.ts";
 import { bool, int, list } from "../flags/flag.ts";
 import { cascade, deleteObject } from "../objects/delete.ts";
 import { type ResourceInfo, readAll } from "../objects/found.ts";
@@ -95,7 +95,7 @@ export async function prune(
     } catch (error) {
       const { group, version, kind } = target.kind;
       const scope = target.namespace === undefined ? "nonNamespaced" : "namespaced";
-      throw new CommandError(`error pruning ${scope} object ${group}/${version}, Kind=${kind}: ${messageOf(error)}`, 1, { cause: error });
+      throw new CommandError(`error pruning ${scope} object ${group}/${version}, Kind=${kind}: ${formatError(error)}`, 1, { cause: error });
     }
   }
 }

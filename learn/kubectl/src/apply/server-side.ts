@@ -1,6 +1,6 @@
 import { isConflict, type KubeObject } from "@flotilla/api";
 import type { Call } from "../command.ts";
-import { CommandError, messageOf } from "../errors.ts";
+import { CommandError, formatError } from "../errors.ts";
 import type { ResourceInfo } from "../objects/found.ts";
 import { patchObject } from "../objects/write.ts";
 import type { Query } from "../server/server.ts";
@@ -27,6 +27,6 @@ export async function applyOnServer(
   try {
     return await patchObject(server, found, "apply", found.object, { ...query, force });
   } catch (error) {
-    throw isConflict(error) ? new CommandError(`${messageOf(error)}\n${CONFLICT_HELP}`) : error;
+    throw isConflict(error) ? new CommandError(`${formatError(error)}\n${CONFLICT_HELP}`) : error;
   }
 }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { schemaOf } from "@flotilla/api";
+import { getSchemaName } from "@flotilla/api";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
 import { threeWayPatch } from "./three-way.ts";
 
-const pod = findStruct(schemaOf({ group: "", version: "v1", kind: "Pod" }));
+const pod = findStruct(getSchemaName({ group: "", version: "v1", kind: "Pod" }));
 const withContainers = (...containers: object[]) => ({ spec: { containers } });
 
 test("only what was applied before is removed", () => {
@@ -26,7 +26,7 @@ test("containers are merged by name", () => {
 });
 
 test("unchanged items that share a merge key aren't in the patch", () => {
-  const service = findStruct(schemaOf({ group: "", version: "v1", kind: "Service" }));
+  const service = findStruct(getSchemaName({ group: "", version: "v1", kind: "Service" }));
   const ports = [
     { name: "dns", port: 53, protocol: "UDP" },
     { name: "dns-tcp", port: 53, protocol: "TCP" },

@@ -1,9 +1,9 @@
 import { command } from "../command.ts";
 import { CommandError, usageError } from "../errors.ts";
 import { bool, list, text } from "../flags/flag.ts";
-import { apiVersionOf } from "../objects/found.ts";
-import { noPrinter, printerOf } from "../print/output.ts";
-import { aligned, TABLE } from "../print/tab-writer.ts";
+import { getApiVersion } from "../objects/found.ts";
+import { createPrinter, noPrinter } from "../print/output.ts";
+import { alignColumns, TABLE } from "../print/tab-writer.ts";
 import { groupResource, type Kind } from "../server/kinds.ts";
 
 const SORTS: Record<string, (kind: Kind) => string> = {
@@ -51,16 +51,16 @@ export const apiResources = command({
     if (["json", "yaml", "kyaml"].includes(format)) {
       const resources = shown.map(resourceOf);
       const fullList = { kind: "APIResourceList", apiVersion: "v1", groupVersion: "", resources };
-      return print((await printerOf({ ...NO_TEMPLATE, output: format }, call.env.files, [], "given"))(fullList));
+      return print((await createPrinter({ ...NO_TEMPLATE, output: format }, call.env.files, [], "given"))(fullList));
     }
     if (format === "name") return shown.forEach((kind) => void print(`${groupResource(kind)}\n`));
     const wide = format === "wide";
     const head = ["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND", ...(wide ? ["VERBS", "CATEGORIES"] : [])];
     const rows = shown.map((kind) => [
-      ...[kind.resource, kind.shortNames.join(","), apiVersionOf(kind), String(kind.namespaced), kind.kind],
+      ...[kind.resource, kind.shortNames.join(","), getApiVersion(kind), String(kind.namespaced), kind.kind],
       ...(wide ? [kind.verbs.join(","), kind.categories.join(",")] : []),
     ]);
-    print(aligned([...(flags["no-headers"] ? [] : [head]), ...rows].map((cells) => `${cells.join("\t")}\n`).join(""), TABLE));
+    print(alignColumns([...(flags["no-headers"] ? [] : [head]), ...rows].map((cells) => `${cells.join("\t")}\n`).join(""), TABLE));
   },
 });
 

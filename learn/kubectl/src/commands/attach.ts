@@ -1,9 +1,9 @@
 import { type Call, command } from "../command.ts";
 import { CommandError } from "../errors.ts";
 import { bool, duration, text } from "../flags/flag.ts";
-import { containerOf } from "../pods/containers.ts";
-import { detachKeysOf } from "../pods/detach-keys.ts";
-import { namedObject, podsOf } from "../pods/find.ts";
+import { resolveContainer } from "../pods/containers.ts";
+import { parseDetachKeys } from "../pods/detach-keys.ts";
+import { findPods, namedObject } from "../pods/find.ts";
 import { runRemote } from "../pods/remote-command.ts";
 
 const WARNING =
@@ -31,11 +31,11 @@ export const attach = command({
     const { args, env, flags, path, print, printErr } = call;
     check(call);
     const found = await namedObject(call, args.join("/"));
-    const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
+    const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status, spec } = pod;
     if (status?.phase === "Succeeded" || status?.phase === "Failed")
       throw new CommandError(`cannot attach a container in a completed pod; current phase is ${status.phase}`);
-    const name = containerNamed(() => containerOf(pod, flags.container, flags.quiet ? () => {} : printErr));
+    const name = containerNamed(() => resolveContainer(pod, flags.container, flags.quiet ? () => {} : printErr));
     const isEphemeral = spec.ephemeralContainers?.some((container) => container.name === name) ?? false;
     const all = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
     const hasTerminal = all.find((container) => container.name === name)?.tty ?? false;
@@ -49,7 +49,7 @@ export const attach = command({
       query: { container: name, tty: useTty || undefined },
       command: [],
       stdin: flags.stdin,
-      detachKeys: detachKeysOf(flags["detach-keys"]),
+      detachKeys: parseDetachKeys(flags["detach-keys"]),
     });
     if (!useTty || flags.quiet) return;
     const again = `'${path} ${metadata.name} -c ${name} -n ${metadata.namespace} -i -t'`;

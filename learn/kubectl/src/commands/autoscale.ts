@@ -4,7 +4,7 @@ import { type Call, command } from "../command.ts";
 import { CommandError } from "../errors.ts";
 import { int, text } from "../flags/flag.ts";
 import { FILE_FLAGS } from "../objects/files.ts";
-import { apiVersionOf, type ResourceInfo } from "../objects/found.ts";
+import { getApiVersion, type ResourceInfo } from "../objects/found.ts";
 import { lastApplied } from "../objects/last-applied.ts";
 import { findTargets, forEach } from "../objects/targets.ts";
 import { createFlags, resultPrinter, writeQuery } from "../objects/write.ts";
@@ -41,7 +41,7 @@ export const autoscale = command({
     await forEach(targets, async (found) => {
       const { kind } = found;
       if (!kind.subresources.includes("scale")) {
-        const resource = `${apiVersionOf(kind)}, Resource=${kind.resource}`;
+        const resource = `${getApiVersion(kind)}, Resource=${kind.resource}`;
         throw new CommandError(
           `cannot autoscale a ${kind.kind}: could not find scale subresource for ${resource} in discovery information`,
         );
@@ -94,7 +94,7 @@ function autoscalerFor({ flags, context, namespace }: AutoscaleCall, { kind, nam
     apiVersion: "autoscaling/v2",
     metadata: { name: flags.name || name, ...(context.explicitNamespace && { namespace }) },
     spec: {
-      scaleTargetRef: { kind: kind.kind, name, apiVersion: apiVersionOf(kind) },
+      scaleTargetRef: { kind: kind.kind, name, apiVersion: getApiVersion(kind) },
       ...(flags.min > 0 && { minReplicas: flags.min }),
       maxReplicas: flags.max,
       ...(metrics.length > 0 && { metrics }),

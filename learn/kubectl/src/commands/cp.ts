@@ -6,7 +6,7 @@ import { packFiles } from "../copy/pack.ts";
 import { unpack } from "../copy/unpack.ts";
 import { CommandError } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
-import { containerOf } from "../pods/containers.ts";
+import { resolveContainer } from "../pods/containers.ts";
 import { runRemote } from "../pods/remote-command.ts";
 
 const FLAGS = {
@@ -81,7 +81,7 @@ async function runIn(
   const { phase } = pod.status ?? {};
   if (phase === "Succeeded" || phase === "Failed")
     throw new CommandError(`cannot exec into a container in a completed pod; current phase is ${phase}`);
-  const container = containerOf(pod, flags.container, streams.printErr);
+  const container = resolveContainer(pod, flags.container, streams.printErr);
   const encoder = new TextEncoder();
   const print = (chunk: string | Uint8Array) => streams.print(typeof chunk === "string" ? encoder.encode(chunk) : chunk);
   const streamEnv = { ...env, print, printErr: streams.printErr, ...(streams.stdin && { stdin: streams.stdin }) };

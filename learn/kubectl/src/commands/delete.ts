@@ -4,7 +4,7 @@ import { CommandError, throwAll } from "../errors.ts";
 import { bool, duration, int, text } from "../flags/flag.ts";
 import { readArguments } from "../objects/arguments.ts";
 import { cascade, deleteObject } from "../objects/delete.ts";
-import { FILE_FLAGS, hasFileArguments, readFiles, textsOf } from "../objects/files.ts";
+import { FILE_FLAGS, hasFileArguments, readFiles, readTexts } from "../objects/files.ts";
 import { type ResourceInfo, readAll } from "../objects/found.ts";
 import { select } from "../objects/select.ts";
 import { withSource, writeFlags } from "../objects/write.ts";
@@ -47,7 +47,7 @@ export const remove = command({
     const { flags, server, env } = call;
     const graceSeconds = graceOf(call);
     if (flags.raw !== "") {
-      const [body] = !hasFileArguments(flags) ? [] : await textsOf(env, flags);
+      const [body] = !hasFileArguments(flags) ? [] : await readTexts(env, flags);
       return call.print(await server.requestText(flags.raw, { method: "DELETE", body: body?.text }));
     }
     const { found, errors } = await targets(call);

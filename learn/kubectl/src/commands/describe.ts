@@ -1,7 +1,7 @@
 import { isNotFound } from "@flotilla/api";
 import { type Call, command } from "../command.ts";
 import { describe as describeObject } from "../describe/index.ts";
-import { CommandError, messageOf, throwAll } from "../errors.ts";
+import { CommandError, formatError, throwAll } from "../errors.ts";
 import { bool, int, text } from "../flags/flag.ts";
 import { readArguments } from "../objects/arguments.ts";
 import { FILE_FLAGS, hasFileArguments } from "../objects/files.ts";
@@ -54,7 +54,7 @@ async function show(call: DescribeCall, found: readonly ResourceInfo[], errors: 
       call.print(first ? text : `\n\n${text}`);
       first = false;
     } catch (error) {
-      if (!errors.some((other) => messageOf(other) === messageOf(error))) errors.push(error);
+      if (!errors.some((other) => formatError(other) === formatError(error))) errors.push(error);
     }
   }
   throwAll(errors);

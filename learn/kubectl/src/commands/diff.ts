@@ -1,10 +1,10 @@
 import { isNotFound, isObject, type KubeObject } from "@flotilla/api";
-import { patchToApply, patchTypeOf } from "../apply/client-side.ts";
+import { getPatchType, patchToApply } from "../apply/client-side.ts";
 import { type Call, command } from "../command.ts";
 import { PlainError, throwAll, usageError } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
 import { FILE_FLAGS, readFiles } from "../objects/files.ts";
-import { apiVersionOf, type ResourceInfo, readOne } from "../objects/found.ts";
+import { getApiVersion, type ResourceInfo, readOne } from "../objects/found.ts";
 import { createObject, patchObject } from "../objects/write.ts";
 import { unifiedDiff } from "../print/unified-diff.ts";
 import { yamlText } from "../print/yaml.ts";
@@ -39,7 +39,7 @@ export const diff = command({
       const changes = unifiedDiff(before, after);
       if (changes === "") continue;
       differs = true;
-      const name = `${apiVersionOf(each.kind).replace("/", ".")}.${each.kind.kind}.${each.namespace ?? ""}.${each.name}`;
+      const name = `${getApiVersion(each.kind).replace("/", ".")}.${each.kind.kind}.${each.namespace ?? ""}.${each.name}`;
       const old = `/tmp/LIVE-${dir}/${name}`;
       const now = `/tmp/MERGED-${dir}/${name}`;
       const time = new Date(env.clock.now()).toISOString().replace("T", " ").replace("Z", "000000 +0000");
@@ -57,7 +57,7 @@ function applied({ server, flags }: DiffCall, found: ResourceInfo, live: KubeObj
   const { metadata } = found.object;
   // The last-applied configuration always has `annotations`, even if empty, so the patch must not appear to remove them.
   const object = { ...found.object, metadata: { ...metadata, annotations: metadata.annotations ?? {} } };
-  return patchObject(server, found, patchTypeOf(found), patchToApply({ ...found, object }, live), query);
+  return patchObject(server, found, getPatchType(found), patchToApply({ ...found, object }, live), query);
 }
 
 /** Returns both objects as YAML. Secret values are masked, so that the diff only shows which ones changed. */

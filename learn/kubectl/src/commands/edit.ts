@@ -1,15 +1,15 @@
 import { type ApiError, isApiError, isNotFound, type KubeObject } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
-import { differences, patchTypeOf } from "../apply/client-side.ts";
+import { differences, getPatchType } from "../apply/client-side.ts";
 import { type Call, command } from "../command.ts";
-import { CommandError, messageOf, PlainError, throwAll } from "../errors.ts";
+import { CommandError, formatError, PlainError, throwAll } from "../errors.ts";
 import { text } from "../flags/flag.ts";
 import { parse } from "../objects/documents.ts";
 import { FILE_FLAGS } from "../objects/files.ts";
 import type { ResourceInfo } from "../objects/found.ts";
 import { findTargets } from "../objects/targets.ts";
 import { patchObject, resultPrinter, writeFlags, writeQuery } from "../objects/write.ts";
-import { quoted } from "../print/go-text.ts";
+import { quote } from "../print/go-text.ts";
 import { yamlText } from "../print/yaml.ts";
 import { groupResource } from "../server/kinds.ts";
 
@@ -69,7 +69,7 @@ async function save(call: EditCall, found: ResourceInfo, object: KubeObject, edi
   try {
     desired = parse(edited, "edited-file") as KubeObject;
   } catch (error) {
-    return `# The edited file had a syntax error: ${messageOf(error).replaceAll("\n", "\n# ")}\n#\n`;
+    return `# The edited file had a syntax error: ${formatError(error).replaceAll("\n", "\n# ")}\n#\n`;
   }
   const identity = ({ apiVersion, kind, metadata }: KubeObject) => [apiVersion, kind, metadata?.name].join();
   if (identity(desired) !== identity(object)) throw await abortEdit(call, edited, "At least one of apiVersion, kind and name was changed");
@@ -80,7 +80,7 @@ async function save(call: EditCall, found: ResourceInfo, object: KubeObject, edi
       await patchObject(
         call.server,
         found,
-        patchTypeOf(found),
+        getPatchType(found),
         patch,
         { ...writeQuery(call), fieldValidation: "Strict" },
         call.flags.subresource,
@@ -89,7 +89,7 @@ async function save(call: EditCall, found: ResourceInfo, object: KubeObject, edi
     );
     return undefined;
   } catch (error) {
-    const what = `${groupResource(found.kind)} ${quoted(found.name)}`;
+    const what = `${groupResource(found.kind)} ${quote(found.name)}`;
     if (isApiError(error, "Invalid")) {
       call.printErr(`error: ${what} is invalid\n`);
       const causes = (error as ApiError).status.details?.causes ?? [];
@@ -99,15 +99,15 @@ async function save(call: EditCall, found: ResourceInfo, object: KubeObject, edi
     const path = await saveCopy(call, edited);
     if (isNotFound(error)) {
       call.printErr(`error: ${what} could not be found on the server\n`);
-      throw new PlainError(`The edits you made on deleted resources have been saved to ${quoted(path)}`, 1, { cause: error });
+      throw new PlainError(`The edits you made on deleted resources have been saved to ${quote(path)}`, 1, { cause: error });
     }
-    call.printErr(`error: ${what} could not be patched: ${messageOf(error)}\n`);
+    call.printErr(`error: ${what} could not be patched: ${formatError(error)}\n`);
     throw new PlainError(`You can run \`kubectl replace -f ${path}\` to try this update again.`, 1, { cause: error });
   }
 }
 
 async function abortEdit(call: EditCall, edited: string, why: string): Promise<CommandError> {
-  call.printErr(`A copy of your changes has been stored to ${quoted(await saveCopy(call, edited))}\n`);
+  call.printErr(`A copy of your changes has been stored to ${quote(await saveCopy(call, edited))}\n`);
   return new CommandError(why);
 }
 

@@ -4,9 +4,9 @@ import { since } from "../describe/description.ts";
 import { lastSeen } from "../describe/events.ts";
 import { CommandError } from "../errors.ts";
 import { bool, int, list, text } from "../flags/flag.ts";
-import { apiVersionOf, readPages } from "../objects/found.ts";
+import { getApiVersion, readPages } from "../objects/found.ts";
 import type { ResourceQuery } from "../objects/select.ts";
-import { OUTPUT_FLAGS, printerOf } from "../print/output.ts";
+import { createPrinter, OUTPUT_FLAGS } from "../print/output.ts";
 import { TABLE, TabWriter } from "../print/tab-writer.ts";
 import { escapeTerminal } from "../print/table.ts";
 import { watch } from "../server/watch.ts";
@@ -69,7 +69,7 @@ async function fieldsOf({ flags, kinds }: EventsCall): Promise<string> {
   if (name === undefined) throw new CommandError("--for must be in resource/name form");
   if (more.length > 0) throw new CommandError("arguments in resource/name form may not have more than one slash");
   const kind = await kinds.named(type);
-  return `involvedObject.kind=${kind.kind},involvedObject.apiVersion=${apiVersionOf(kind)},involvedObject.name=${name}`;
+  return `involvedObject.kind=${kind.kind},involvedObject.apiVersion=${getApiVersion(kind)},involvedObject.name=${name}`;
 }
 
 const timeOf = ({ series, lastTimestamp, eventTime }: Event): number =>
@@ -78,7 +78,7 @@ const timeOf = ({ series, lastTimestamp, eventTime }: Event): number =>
 /** Returns a function that prints events as table rows, or prints the Event or EventList in the -o format. */
 async function printerFor({ flags, env }: EventsCall): Promise<(events: readonly Event[], fullList: object) => string> {
   if (flags.output !== "" || flags.template !== "") {
-    const print = await printerOf(flags, env.files, [], "declared");
+    const print = await createPrinter(flags, env.files, [], "declared");
     // With -o name, upstream silently prints nothing for a list.
     return (_, fullList) => (flags.output.toLowerCase() === "name" && "items" in fullList ? "" : print(fullList));
   }

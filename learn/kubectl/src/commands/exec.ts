@@ -1,8 +1,8 @@
 import { command } from "../command.ts";
 import { CommandError, usageError } from "../errors.ts";
 import { bool, duration, text } from "../flags/flag.ts";
-import { containerOf } from "../pods/containers.ts";
-import { namedObject, podsOf } from "../pods/find.ts";
+import { resolveContainer } from "../pods/containers.ts";
+import { findPods, namedObject } from "../pods/find.ts";
 import { runRemote } from "../pods/remote-command.ts";
 
 export const exec = command({
@@ -29,11 +29,11 @@ export const exec = command({
     if (name === undefined || dash === 0) throw new CommandError("pod, type/name or --filename must be specified");
     if (argv.length === 0) throw new CommandError("you must specify at least one command for the container");
     const found = await namedObject(call, name);
-    const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
+    const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status } = pod;
     if (status?.phase === "Succeeded" || status?.phase === "Failed")
       throw new CommandError(`cannot exec into a container in a completed pod; current phase is ${status.phase}`);
-    const container = containerOf(pod, flags.container, flags.quiet ? () => {} : call.printErr);
+    const container = resolveContainer(pod, flags.container, flags.quiet ? () => {} : call.printErr);
     await runRemote(call, {
       path: `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/exec`,
       query: { container, tty: flags.tty || undefined },

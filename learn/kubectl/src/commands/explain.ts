@@ -3,7 +3,7 @@ import { afterLast, split } from "@flotilla/base";
 import { command } from "../command.ts";
 import { CommandError, PlainError } from "../errors.ts";
 import { explainOpenApiV2 } from "../explain/old-format.ts";
-import { explained } from "../explain/print.ts";
+import { explainField } from "../explain/print.ts";
 import type { Document } from "../explain/schema.ts";
 import { bool, text } from "../flags/flag.ts";
 import type { Kind, Kinds } from "../server/kinds.ts";
@@ -54,7 +54,7 @@ export const explain = command({
       return print(text);
     }
     print(`${group === "" ? "" : `GROUP:      ${group}\n`}KIND:       ${kind.kind}\nVERSION:    ${version}\n\n`);
-    const found = explained(schema, path, document, flags.recursive);
+    const found = explainField(schema, path, document, flags.recursive);
     if (found === undefined) throw missing();
     print(`${found}\n`);
   },

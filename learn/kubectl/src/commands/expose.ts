@@ -98,11 +98,11 @@ function equalityLabels({ matchLabels = {}, matchExpressions = [] }: LabelSelect
 function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObject {
   const exposable = EXPOSABLE[kind.kind];
   if (!exposable) throw new CommandError(`cannot expose a ${kind.kind}${kind.group && `.${kind.group}`}`);
-  const selector = flags.selector === "" ? exposable.selector(object) : labelsOf(flags.selector);
+  const selector = flags.selector === "" ? exposable.selector(object) : parseLabels(flags.selector);
   const declared = (exposable.containers(object["spec"]) ?? []).flatMap(({ ports = [] }) => ports ?? []);
   const numbers = flags.port === "" ? [...new Set(declared.map(({ containerPort }) => String(containerPort)))] : flags.port.split(",");
   if (numbers.length === 0 && flags["cluster-ip"] !== "None") throw new CommandError("couldn't find port via --port flag or introspection");
-  const labels = flags.labels === "" ? object.metadata.labels : labelsOf(flags.labels);
+  const labels = flags.labels === "" ? object.metadata.labels : parseLabels(flags.labels);
   const spec = {
     ports: numbers.flatMap((number, at) => portsOf(number, numbers.length > 1 ? `port-${at + 1}` : "", declared, flags)),
     selector,
@@ -139,7 +139,7 @@ function affinity(value: string): string {
 }
 
 /** Parses labels such as "app=web,tier=front". @throws CommandError */
-export function labelsOf(text: string): Record<string, string> {
+export function parseLabels(text: string): Record<string, string> {
   return Object.fromEntries(
     text.split(",").map((spec) => {
       const [key = "", value, ...more] = spec.split("=");

@@ -4,7 +4,7 @@ import { command } from "../command.ts";
 import { CommandError } from "../errors.ts";
 import { changeMetadata, checkMetadataFlags, metadataFlags } from "../objects/labels.ts";
 import { type Pairs, splitPairs } from "../objects/pairs.ts";
-import { quoted } from "../print/go-text.ts";
+import { quote } from "../print/go-text.ts";
 
 export const label = command({
   name: "label",
@@ -41,7 +41,7 @@ export function parseLabels(specs: readonly string[]): Pairs {
     else if (more.length > 0) throw new CommandError(`invalid label spec: ${spec}`);
     else {
       const problems = labelValueErrors(value);
-      if (problems.length > 0) throw new CommandError(`invalid label value: ${quoted(spec)}: ${problems.join(";")}`);
+      if (problems.length > 0) throw new CommandError(`invalid label value: ${quote(spec)}: ${problems.join(";")}`);
       set[key] = value;
     }
   }

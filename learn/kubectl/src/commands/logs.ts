@@ -6,8 +6,8 @@ import { bool, duration, int, text } from "../flags/flag.ts";
 import { readArguments } from "../objects/arguments.ts";
 import { readAll } from "../objects/found.ts";
 import { select } from "../objects/select.ts";
-import { containerOf } from "../pods/containers.ts";
-import { inNamespace, namedObject, podsOf } from "../pods/find.ts";
+import { resolveContainer } from "../pods/containers.ts";
+import { findPods, inNamespace, namedObject } from "../pods/find.ts";
 import type { Query } from "../server/server.ts";
 
 const FLAGS = {
@@ -72,7 +72,7 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
     return found.map(({ object }) => object as Pod);
   }
   const object = await namedObject(call, name).catch((error) => Promise.reject(inNamespace(error, namespace)));
-  const pods = await podsOf(call, object, flags["pod-running-timeout"], "get the logs from");
+  const pods = await findPods(call, object, flags["pod-running-timeout"], "get the logs from");
   if (flags["all-pods"]) return pods;
   if (hasAtLeast(pods, 2)) call.printErr(`Found ${pods.length} pods, using pod/${pods[0].metadata.name}\n`);
   return pods.slice(0, 1);
@@ -105,7 +105,7 @@ function queryOf({ flags, given }: LogsCall): Query {
 function containersOf({ flags, args, printErr }: LogsCall, pod: Pod): string[] {
   const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
   if (flags["all-containers"]) return [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);
-  return [containerOf(pod, flags.container || args[1] || "", flags["all-pods"] ? () => {} : printErr)];
+  return [resolveContainer(pod, flags.container || args[1] || "", flags["all-pods"] ? () => {} : printErr)];
 }
 
 async function printLog(call: LogsCall, { metadata }: Pod, container: string, query: Query): Promise<void> {

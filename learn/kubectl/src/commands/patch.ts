@@ -1,4 +1,4 @@
-import { isApiError, type KubeObject, schemaOf } from "@flotilla/api";
+import { getSchemaName, isApiError, type KubeObject } from "@flotilla/api";
 import { jsonEqual } from "@flotilla/api/json-equal.ts";
 import { applyJsonPatch } from "@flotilla/api/patch/json-patch.ts";
 import { applyMergePatch } from "@flotilla/api/patch/merge-patch.ts";
@@ -9,10 +9,10 @@ import { CommandError, throwAll } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
 import { parse } from "../objects/documents.ts";
 import { FILE_FLAGS, readFiles } from "../objects/files.ts";
-import { apiVersionOf, type ResourceInfo } from "../objects/found.ts";
+import { getApiVersion, type ResourceInfo } from "../objects/found.ts";
 import { findTargets } from "../objects/targets.ts";
 import { type PatchType, patchObject, resultPrinter, writeFlags, writeQuery } from "../objects/write.ts";
-import { quoted } from "../print/go-text.ts";
+import { quote } from "../print/go-text.ts";
 
 const TYPES: readonly string[] = ["json", "merge", "strategic"] satisfies PatchType[];
 
@@ -66,7 +66,7 @@ function check({ flags, args }: PatchCall): void {
   if (flags.local && flags["dry-run"] === "server")
     throw new CommandError("cannot specify --local and --dry-run=server - did you mean --dry-run=client?");
   if (!TYPES.includes(flags.type.toLowerCase()))
-    throw new CommandError(`--type must be one of [${TYPES.join(" ")}], not ${quoted(flags.type)}`);
+    throw new CommandError(`--type must be one of [${TYPES.join(" ")}], not ${quote(flags.type)}`);
 }
 
 async function patchFile({ env, flags }: PatchCall): Promise<string> {
@@ -79,8 +79,8 @@ async function patchFile({ env, flags }: PatchCall): Promise<string> {
 function patched({ kind, object }: ResourceInfo, type: PatchType, change: unknown): KubeObject {
   if (type === "json") return applyJsonPatch(object, change) as KubeObject;
   if (type === "merge") return applyMergePatch(object, change) as KubeObject;
-  const schema = findStruct(schemaOf(kind));
-  const name = `${apiVersionOf(kind)}, Kind=${kind.kind}`;
+  const schema = findStruct(getSchemaName(kind));
+  const name = `${getApiVersion(kind)}, Kind=${kind.kind}`;
   if (!schema) throw new CommandError(`strategic merge patch is not supported for ${name} locally, try --type merge`);
   return applyStrategicPatch(schema, object as never, change as never) as never; // it works on objects of any kind
 }
@@ -89,5 +89,5 @@ function patched({ kind, object }: ResourceInfo, type: PatchType, change: unknow
 function withMediaType(error: unknown, type: PatchType, { kind }: ResourceInfo): unknown {
   if (!isApiError(error, "UnsupportedMediaType")) return error;
   const media = { strategic: "application/strategic-merge-patch+json", merge: "application/merge-patch+json" }[type as string];
-  return new CommandError(`${media} is not supported by ${apiVersionOf(kind)}, Kind=${kind.kind}: ${error.message}`);
+  return new CommandError(`${media} is not supported by ${getApiVersion(kind)}, Kind=${kind.kind}: ${error.message}`);
 }

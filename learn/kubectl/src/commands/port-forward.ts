@@ -3,7 +3,7 @@ import { type Call, command } from "../command.ts";
 import type { Forwarding } from "../environment.ts";
 import { CommandError, usageError } from "../errors.ts";
 import { duration } from "../flags/flag.ts";
-import { namedObject, podsOf } from "../pods/find.ts";
+import { findPods, namedObject } from "../pods/find.ts";
 import { type PortPair, portsOfPod, portsOfService } from "../pods/forwarded-ports.ts";
 
 const FLAGS = { "pod-running-timeout": duration("How long to wait for a pod.", 60_000) };
@@ -22,7 +22,7 @@ export const portForward = command({
     const [name = "", ...requested] = args;
     if (requested.length === 0) throw usageError(path, "TYPE/NAME and list of ports are required for port-forward");
     const found = await namedObject(call, name);
-    const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
+    const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const ports = found.kind.kind === "Service" ? portsOfService(requested, found.object as Service, pod) : portsOfPod(requested, pod);
     const phase = pod.status?.phase;
     if (phase !== "Running") throw new CommandError(`unable to forward port because pod is not running. Current status=${phase}`);

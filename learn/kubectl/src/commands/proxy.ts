@@ -2,7 +2,7 @@ import { untilAborted } from "@flotilla/base";
 import type { HttpResponse } from "@flotilla/client/rest/http-transport.ts";
 import { type Call, command } from "../command.ts";
 import type { Forwarding, LocalRequest } from "../environment.ts";
-import { CommandError, ConnectionError, messageOf } from "../errors.ts";
+import { CommandError, ConnectionError, formatError } from "../errors.ts";
 import { int } from "../flags/flag.ts";
 
 /** The default of upstream's --reject-paths. Otherwise, any local process could run commands in pods. */
@@ -21,7 +21,7 @@ export const proxy = command({
     try {
       listener = env.serve(flags.port, (request) => handle(call, request));
     } catch (error) {
-      throw new CommandError(`listen tcp 127.0.0.1:${flags.port}: bind: ${messageOf(error).toLowerCase()}`, 1, { cause: error });
+      throw new CommandError(`listen tcp 127.0.0.1:${flags.port}: bind: ${formatError(error).toLowerCase()}`, 1, { cause: error });
     }
     print(`Starting to serve on 127.0.0.1:${listener.port}\n`);
     await untilAborted(env.signal);

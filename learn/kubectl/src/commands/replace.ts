@@ -3,7 +3,7 @@ import { type Call, command } from "../command.ts";
 import { CommandError, throwAll } from "../errors.ts";
 import { bool, duration, int, text } from "../flags/flag.ts";
 import { FILE_FLAGS, hasFileArguments, readFiles } from "../objects/files.ts";
-import { pathOf, type ResourceInfo, readOne } from "../objects/found.ts";
+import { getResourcePath, type ResourceInfo, readOne } from "../objects/found.ts";
 import { lastApplied } from "../objects/last-applied.ts";
 import { createFlags, createObject, resultPrinter, withSource, writeQuery } from "../objects/write.ts";
 import { remove } from "./delete.ts";
@@ -73,5 +73,5 @@ async function replaceOne(call: ReplaceCall, found: ResourceInfo): Promise<KubeO
   const { metadata } = found.object;
   const resourceVersion = metadata.resourceVersion ?? (await readOne(server, found, { subresource })).metadata.resourceVersion;
   const body = { ...found.object, metadata: { ...metadata, resourceVersion } };
-  return server.request(pathOf(found, subresource), { method: "PUT", body, query: writeQuery(call) });
+  return server.request(getResourcePath(found, subresource), { method: "PUT", body, query: writeQuery(call) });
 }

@@ -9,7 +9,7 @@ import { OVERRIDE_FLAGS, overridden } from "../objects/overrides.ts";
 import { createFlags, resultPrinter, writeQuery } from "../objects/write.ts";
 import { runRemote } from "../pods/remote-command.ts";
 import { type ResourceQuery, until } from "../wait/until.ts";
-import { labelsOf } from "./expose.ts";
+import { parseLabels } from "./expose.ts";
 
 const { validate: _, ...CREATE_FLAGS } = createFlags("kubectl-run");
 
@@ -84,7 +84,7 @@ function check({ flags, path }: RunCall, attach: boolean): void {
 
 function podOf({ args, flags }: RunCall, name: string): KubeObject {
   const words = args.slice(1);
-  const labels = flags.labels === "" ? { run: name } : labelsOf(flags.labels);
+  const labels = flags.labels === "" ? { run: name } : parseLabels(flags.labels);
   const annotations = Object.fromEntries(flags.annotations.map((pair) => [beforeFirst(pair, "="), pair.slice(pair.indexOf("=") + 1)]));
   const container = {
     name,
@@ -112,7 +112,7 @@ function variable(text: string): { name: string; value: string } {
 
 function serviceFor({ flags }: RunCall, name: string): KubeObject {
   const port = Number(flags.port);
-  const selector = flags.labels === "" ? { run: name } : labelsOf(flags.labels);
+  const selector = flags.labels === "" ? { run: name } : parseLabels(flags.labels);
   const spec = { ports: [{ protocol: "TCP", port, targetPort: port }], selector };
   return { kind: "Service", apiVersion: "v1", metadata: { name }, spec, status: { loadBalancer: {} } };
 }

@@ -4,7 +4,7 @@ import { type Call, command } from "../command.ts";
 import { CommandError, throwAll } from "../errors.ts";
 import { bool, duration, int, text } from "../flags/flag.ts";
 import { FILE_FLAGS } from "../objects/files.ts";
-import { pathOf, type ResourceInfo } from "../objects/found.ts";
+import { getResourcePath, type ResourceInfo } from "../objects/found.ts";
 import { findTargets } from "../objects/targets.ts";
 import { resultPrinter, writeFlags } from "../objects/write.ts";
 import { deadline } from "../wait/deadline.ts";
@@ -66,7 +66,7 @@ export const scale = command({
 /** @returns how many replicas the server has accepted */
 async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
   const { flags, server, env } = call;
-  const path = pathOf(found, "scale");
+  const path = getResourcePath(found, "scale");
   const query = flags["dry-run"] === "server" ? { dryRun: "All" } : {};
   const leftMs = deadline(env, RETRY_MS);
   const conditional = flags["current-replicas"] !== -1 || flags["resource-version"] !== "";

@@ -3,7 +3,7 @@ import { addResourceLists, quantityMilliValue, quantityValue, type ResourceList 
 import { type Call, command } from "../command.ts";
 import { CommandError, usageError } from "../errors.ts";
 import { bool, type Flag, text } from "../flags/flag.ts";
-import { aligned, TABLE } from "../print/tab-writer.ts";
+import { alignColumns, TABLE } from "../print/tab-writer.ts";
 import type { Query } from "../server/server.ts";
 
 const API = "/apis/metrics.k8s.io/v1beta1";
@@ -42,7 +42,7 @@ function check({ args, flags, path }: TopCall, usage: string): void {
 
 function printRows({ flags, print }: TopCall, head: readonly string[], rows: readonly (readonly string[])[]): void {
   const all = flags["no-headers"] ? rows : [head, ...rows];
-  print(aligned(all.map((cells) => cells.map((cell) => `${cell}\t`).join("")).join("\n"), TABLE).concat("\n"));
+  print(alignColumns(all.map((cells) => cells.map((cell) => `${cell}\t`).join("")).join("\n"), TABLE).concat("\n"));
 }
 
 /** Reads one object, or all that match. */

@@ -8,7 +8,7 @@ import { type ResourceInfo, readOne } from "../objects/found.ts";
 import { findTargets, type Targets } from "../objects/targets.ts";
 import { resultPrinter } from "../objects/write.ts";
 import { OUTPUT_FLAGS } from "../print/output.ts";
-import { type Test, testOf } from "../wait/conditions.ts";
+import { parseWaitCondition, type Test } from "../wait/conditions.ts";
 import { deadline } from "../wait/deadline.ts";
 import { until } from "../wait/until.ts";
 
@@ -40,7 +40,7 @@ export const wait = command({
   flags: FLAGS,
   async run(call) {
     const { flags, env } = call;
-    const requested = flags.for.map((text) => (/^(create|delete)$/i.test(text) ? text.toLowerCase() : testOf(text)));
+    const requested = flags.for.map((text) => (/^(create|delete)$/i.test(text) ? text.toLowerCase() : parseWaitCondition(text)));
     if (requested.length === 0) throw new CommandError("unrecognized condition: []");
     const report = await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } });
     const leftMs = deadline(env, flags.timeout < 0 ? WEEK_MS : flags.timeout || 1);

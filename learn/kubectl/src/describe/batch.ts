@@ -2,7 +2,7 @@ import { type CronJob, humanDuration, type Job } from "@flotilla/api";
 import { selectorText } from "../objects/selector-text.ts";
 import { describer } from "./describer.ts";
 import { type Description, longTime, orNone, orUnset, yesNoUnset } from "./description.ts";
-import { controllerOf } from "./pod.ts";
+import { formatController } from "./pod.ts";
 import { describePodTemplate } from "./pod-template.ts";
 import { names } from "./workloads.ts";
 
@@ -17,7 +17,7 @@ export const job = describer<Job>({
     out.line(0, "Selector:", selectorText(spec?.selector));
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
-    out.maybe(0, "Controlled By:", controllerOf(object));
+    out.maybe(0, "Controlled By:", formatController(object));
     out.maybe(0, "Parallelism:", spec?.parallelism);
     out.line(0, "Completions:", orUnset(spec?.completions));
     out.maybe(0, "Completion Mode:", spec?.completionMode);

@@ -1,5 +1,5 @@
 import { type Container, type ContainerStatus, type Pod, type Probe, quantityMilliValue, quantityValue } from "@flotilla/api";
-import { quoted } from "../print/go-text.ts";
+import { quote } from "../print/go-text.ts";
 import { type Description, longTime, orNone, yesNo } from "./description.ts";
 
 const byName = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number => (a < b ? -1 : 1);
@@ -163,7 +163,7 @@ function resourceOf(container: Container, { resource, divisor }: { resource: str
 function mounts(out: Description, { volumeMounts = [], volumeDevices = [] }: Container): void {
   out.line(2, ...(volumeMounts.length === 0 ? ["Mounts:", "<none>"] : ["Mounts:"]));
   for (const { mountPath, name, readOnly, subPath } of volumeMounts.toSorted((a, b) => (a.mountPath < b.mountPath ? -1 : 1)))
-    out.line(3, `${mountPath} from ${name} (${readOnly ? "ro" : "rw"}${subPath ? `,path=${quoted(subPath)}` : ""})`);
+    out.line(3, `${mountPath} from ${name} (${readOnly ? "ro" : "rw"}${subPath ? `,path=${quote(subPath)}` : ""})`);
   if (volumeDevices.length === 0) return;
   out.line(2, "Devices:");
   for (const { devicePath, name } of volumeDevices.toSorted((a, b) => (a.devicePath < b.devicePath ? -1 : 1)))

@@ -1,7 +1,7 @@
 /** Collects the lines of a description. Cells are aligned across adjacent lines. */
 import { humanDuration } from "@flotilla/api";
 import { LAST_APPLIED } from "../objects/last-applied.ts";
-import { aligned } from "../print/tab-writer.ts";
+import { alignColumns } from "../print/tab-writer.ts";
 import { escapeTerminal } from "../print/table.ts";
 
 /** Longer annotations are truncated. */
@@ -34,7 +34,7 @@ export class Description {
   }
 
   labels(title: string, labels: Readonly<Record<string, string>> | undefined): void {
-    this.values(title, pairsOf(labels));
+    this.values(title, formatPairs(labels));
   }
 
   annotations(title: string, annotations: Readonly<Record<string, string>> | undefined): void {
@@ -44,7 +44,7 @@ export class Description {
     const values = shown.flatMap(([key, raw]) => {
       const value = raw.replace(/\n$/, "");
       if (value.length + key.length + 2 <= MAX_ANNOTATION_LENGTH && !value.includes("\n")) return [`${key}: ${value}`];
-      return [`${key}:`, ...value.split("\n").map((line) => `  ${shortened(line, MAX_ANNOTATION_LENGTH - 2)}`)];
+      return [`${key}:`, ...value.split("\n").map((line) => `  ${truncate(line, MAX_ANNOTATION_LENGTH - 2)}`)];
     });
     this.values(title, values);
   }
@@ -59,7 +59,7 @@ export class Description {
   }
 
   toString(): string {
-    return aligned(this.text);
+    return alignColumns(this.text);
   }
 }
 
@@ -67,12 +67,12 @@ export class Description {
 export const since = (time: string | null | undefined, nowMs: number): string =>
   time ? humanDuration(nowMs - Date.parse(time)) : "<unknown>";
 
-export const pairsOf = (labels: Readonly<Record<string, string>> | undefined): string[] =>
+export const formatPairs = (labels: Readonly<Record<string, string>> | undefined): string[] =>
   Object.entries(labels ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => `${key}=${value}`);
 
-export const shortened = (text: string, maxLength: number): string => (text.length > maxLength ? `${text.slice(0, maxLength)}...` : text);
+export const truncate = (text: string, maxLength: number): string => (text.length > maxLength ? `${text.slice(0, maxLength)}...` : text);
 
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];

@@ -19,7 +19,7 @@ function members(out: Description, level: number, object: object, path: string):
   for (const [name, value] of Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1))) {
     const inner = `${path}.${name}`;
     if (SHOWN_ABOVE.includes(inner)) continue;
-    const title = `${titleOf(name)}:`;
+    const title = `${formatTitle(name)}:`;
     if (isObject(value)) {
       out.line(level, title);
       members(out, level + 1, value, inner);
@@ -36,7 +36,7 @@ function members(out: Description, level: number, object: object, path: string):
 const ACRONYMS = ["API", "URL", "UID", "GUID"];
 
 /** "apiVersion" becomes "API Version", and "podIPs" becomes "Pod IPs". */
-export function titleOf(name: string): string {
+export function formatTitle(name: string): string {
   if (/[^\p{L}-]/u.test(name)) return name;
   const words: string[] = [];
   for (const word of name.match(/\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|[^\p{L}]+/gu) ?? []) {

@@ -2,7 +2,7 @@ import type { EndpointSlice, Endpoints, Ingress, IngressClass, NetworkPolicy, Se
 import { selectorText } from "../objects/selector-text.ts";
 import { head } from "./config.ts";
 import { describer, type Reader } from "./describer.ts";
-import { type Description, orNone, orUnset, pairsOf } from "./description.ts";
+import { type Description, formatPairs, orNone, orUnset } from "./description.ts";
 import { names } from "./workloads.ts";
 
 const MAX_ENDPOINTS = 3;
@@ -32,7 +32,7 @@ export const service = describer<Service>({
   async describe(object, out, read) {
     const { metadata, spec, status } = object;
     head(out, object);
-    out.line(0, "Selector:", orNone(pairsOf(spec?.selector).join(",")));
+    out.line(0, "Selector:", orNone(formatPairs(spec?.selector).join(",")));
     out.line(0, "Type:", spec?.type);
     out.maybe(0, "IP Family Policy:", spec?.ipFamilyPolicy);
     out.line(0, "IP Families:", orNone(spec?.ipFamilies?.join(",")));

@@ -13,7 +13,7 @@ export const pod = describer<Pod>({
     out.line(0, "IP:", status?.podIP);
     out.line(0, "IPs:", ...(status?.podIPs?.length ? [] : ["<none>"]));
     for (const { ip } of status?.podIPs ?? []) out.line(1, "IP:", ip);
-    out.maybe(0, "Controlled By:", controllerOf(object));
+    out.maybe(0, "Controlled By:", formatController(object));
     out.maybe(0, "NominatedNodeName:", status?.nominatedNodeName);
     if (spec?.resources) {
       out.line(0, "Resources:");
@@ -74,7 +74,7 @@ function conditions(out: Description, { spec, status }: Pod): void {
 }
 
 /** The object's controller, such as "ReplicaSet/web-1". */
-export function controllerOf({ metadata }: { metadata: Pod["metadata"] }): string | undefined {
+export function formatController({ metadata }: { metadata: Pod["metadata"] }): string | undefined {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller);
   return owner && `${owner.kind}/${owner.name}`;
 }

@@ -2,7 +2,7 @@ import type { HorizontalPodAutoscaler, PodDisruptionBudget, PriorityClass } from
 import { selectorText } from "../objects/selector-text.ts";
 import { head } from "./config.ts";
 import { describer } from "./describer.ts";
-import { type Description, longTime, orNone, orUnset, pairsOf } from "./description.ts";
+import { type Description, formatPairs, longTime, orNone, orUnset } from "./description.ts";
 import { names } from "./workloads.ts";
 
 export const disruptionBudget = describer<PodDisruptionBudget>({
@@ -29,7 +29,7 @@ export const priorityClass = describer<PriorityClass>({
     out.line(0, "GlobalDefault:", globalDefault);
     out.line(0, "PreemptionPolicy:", preemptionPolicy);
     out.line(0, "Description:", description);
-    out.line(0, "Annotations:", orNone(pairsOf(metadata.annotations).join(",")));
+    out.line(0, "Annotations:", orNone(formatPairs(metadata.annotations).join(",")));
   },
 });
 

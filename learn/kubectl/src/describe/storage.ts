@@ -1,6 +1,13 @@
-import { type PersistentVolume, type PersistentVolumeClaim, type Pod, type StorageClass, type Stored, storageClassOf } from "@flotilla/api";
+import {
+  getStorageClass,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  type StorageClass,
+  type Stored,
+} from "@flotilla/api";
 import { describer } from "./describer.ts";
-import { longTime, orNone, pairsOf, yesNoUnset } from "./description.ts";
+import { formatPairs, longTime, orNone, yesNoUnset } from "./description.ts";
 import { describeSource } from "./volumes.ts";
 import { names } from "./workloads.ts";
 
@@ -19,7 +26,7 @@ export const persistentVolume = describer<PersistentVolume>({
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
     out.line(0, "Finalizers:", `[${(metadata.finalizers ?? []).join(" ")}]`);
-    out.line(0, "StorageClass:", storageClassOf(object) ?? "");
+    out.line(0, "StorageClass:", getStorageClass(object) ?? "");
     out.line(0, "Status:", metadata.deletionTimestamp ? `Terminating (lasts ${out.since(metadata.deletionTimestamp)})` : status?.phase);
     out.line(0, "Claim:", spec?.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : "");
     out.line(0, "Reclaim Policy:", spec?.persistentVolumeReclaimPolicy);
@@ -50,7 +57,7 @@ export const persistentVolumeClaim = describer<PersistentVolumeClaim>({
   async describe(object, out, read) {
     const { metadata, spec, status } = object;
     names(out, object);
-    out.line(0, "StorageClass:", storageClassOf(object) ?? "");
+    out.line(0, "StorageClass:", getStorageClass(object) ?? "");
     out.line(0, "Status:", metadata.deletionTimestamp ? `Terminating (lasts ${out.since(metadata.deletionTimestamp)})` : status?.phase);
     out.line(0, "Volume:", spec?.volumeName);
     out.labels("Labels", metadata.labels);
@@ -89,9 +96,9 @@ export const storageClass = describer<StorageClass>({
     const { metadata, mountOptions = [] } = object;
     out.line(0, "Name:", metadata.name);
     out.line(0, "IsDefaultClass:", IS_DEFAULT.some((key) => metadata.annotations?.[key] === "true") ? "Yes" : "No");
-    out.line(0, "Annotations:", orNone(pairsOf(metadata.annotations).join(",")));
+    out.line(0, "Annotations:", orNone(formatPairs(metadata.annotations).join(",")));
     out.line(0, "Provisioner:", object.provisioner);
-    out.line(0, "Parameters:", orNone(pairsOf(object.parameters).join(",")));
+    out.line(0, "Parameters:", orNone(formatPairs(object.parameters).join(",")));
     out.line(0, "AllowVolumeExpansion:", yesNoUnset(object.allowVolumeExpansion));
     out.line(0, "MountOptions:", ...(mountOptions.length === 0 ? ["<none>"] : []));
     for (const option of mountOptions) out.line(1, option);

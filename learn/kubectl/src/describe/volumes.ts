@@ -1,6 +1,6 @@
 import { compareQuantity, type PersistentVolume, parseQuantity, type Volume } from "@flotilla/api";
 import { goText } from "../print/go-text.ts";
-import { type Description, pairsOf, shortened } from "./description.ts";
+import { type Description, formatPairs, truncate } from "./description.ts";
 
 const MAX_ATTRIBUTE_LENGTH = 140;
 type Row = readonly [title: string, value: unknown];
@@ -65,8 +65,8 @@ export function describeSource(out: Description, sources: Omit<Volume, "name"> |
   out.line(2, "Type:", type);
   for (const [title, value] of rows) out.line(2, `${title}:`, goText(value));
   if (kind !== "csi") return;
-  const attributes = pairsOf((source as { volumeAttributes?: Record<string, string> }).volumeAttributes);
-  const [first = "<none>", ...more] = attributes.map((pair) => shortened(pair, MAX_ATTRIBUTE_LENGTH));
+  const attributes = formatPairs((source as { volumeAttributes?: Record<string, string> }).volumeAttributes);
+  const [first = "<none>", ...more] = attributes.map((pair) => truncate(pair, MAX_ATTRIBUTE_LENGTH));
   out.line(2, "VolumeAttributes:", first);
   for (const pair of more) out.line(4, "", pair);
 }

@@ -1,18 +1,18 @@
 import {
   type DaemonSet,
   type Deployment,
+  getStorageClass,
   type KubeObject,
   type PersistentVolumeClaim,
   type Pod,
   type ReplicaSet,
   type StatefulSet,
-  storageClassOf,
 } from "@flotilla/api";
-import { replicaSetsOf } from "../objects/replica-sets.ts";
+import { findReplicaSets } from "../objects/replica-sets.ts";
 import { selectorText } from "../objects/selector-text.ts";
 import { describer, type Reader } from "./describer.ts";
 import { type Description, longTime, orNone } from "./description.ts";
-import { controllerOf } from "./pod.ts";
+import { formatController } from "./pod.ts";
 import { describePodTemplate } from "./pod-template.ts";
 
 export const deployment = describer<Deployment>({
@@ -36,7 +36,7 @@ export const deployment = describer<Deployment>({
     if (rolling) out.line(0, "RollingUpdateStrategy:", `${rolling.maxUnavailable} max unavailable, ${rolling.maxSurge} max surge`);
     describePodTemplate(out, spec?.template);
     describeConditions(out, status?.conditions);
-    const { old, newest } = await replicaSetsOf(read, object);
+    const { old, newest } = await findReplicaSets(read, object);
     if (old.length === 0 && !newest) return;
     const shown = (sets: readonly ReplicaSet[]) =>
       orNone(
@@ -55,7 +55,7 @@ export const replicaSet = describer<ReplicaSet>({
     out.line(0, "Selector:", selectorText(spec?.selector));
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
-    out.maybe(0, "Controlled By:", controllerOf(object));
+    out.maybe(0, "Controlled By:", formatController(object));
     out.line(0, "Replicas:", `${status?.replicas ?? 0} current / ${spec?.replicas} desired`);
     out.line(0, "Pods Status:", await podCounts(read, object));
     describePodTemplate(out, spec?.template);
@@ -109,7 +109,7 @@ function claims(out: Description, templates: NonNullable<StatefulSet["spec"]>["v
   out.line(0, "Volume Claims:");
   for (const claim of templates) {
     out.line(1, "Name:", claim.metadata?.name);
-    out.line(1, "StorageClass:", storageClassOf(claim as PersistentVolumeClaim) ?? "");
+    out.line(1, "StorageClass:", getStorageClass(claim as PersistentVolumeClaim) ?? "");
     out.labels("  Labels", claim.metadata?.labels);
     out.labels("  Annotations", claim.metadata?.annotations);
     out.line(1, "Capacity:", claim.spec?.resources?.requests?.["storage"] ?? "<default>");

@@ -1,5 +1,5 @@
 /** The format plaintext-openapiv2 of `kubectl explain`, which was the only one until Kubernetes 1.27. */
-import { type Document, resolved, type Schema, valuesOf } from "./schema.ts";
+import { type Document, getValuesSchema, resolveRef, type Schema } from "./schema.ts";
 
 const WIDTH = 80;
 const FIELD_INDENT = 3;
@@ -36,8 +36,8 @@ const indented = (lines: readonly string[], indent: number): string =>
 
 /** Returns the schema behind a reference, array or map, or undefined for an object or scalar. */
 function inside(schema: Schema, document: Document): Schema | undefined {
-  const target = resolved(schema, document);
-  return target === schema ? (schema.items ?? valuesOf(schema) ?? (schema.properties ? undefined : schema.allOf?.[0])) : target;
+  const target = resolveRef(schema, document);
+  return target === schema ? (schema.items ?? getValuesSchema(schema) ?? (schema.properties ? undefined : schema.allOf?.[0])) : target;
 }
 
 function typeOf(schema: Schema, document: Document): string {
@@ -45,7 +45,7 @@ function typeOf(schema: Schema, document: Document): string {
   // A quantity may be a string or a number, which the old format doesn't show.
   const type = schema.type ?? schema.oneOf?.[0]?.type ?? "";
   if (!next) return schema.properties ? "Object" : type === "object" ? "map[string]" : type;
-  return (schema.items ? "[]" : valuesOf(schema) ? "map[string]" : "") + typeOf(next, document);
+  return (schema.items ? "[]" : getValuesSchema(schema) ? "map[string]" : "") + typeOf(next, document);
 }
 
 /** @returns undefined if there is no such field */

@@ -1,10 +1,10 @@
-import { type Document, resolved, type Schema, typeOf, valuesOf } from "./schema.ts";
+import { type Document, formatSchemaType, getValuesSchema, resolveRef, type Schema } from "./schema.ts";
 
 const WIDTH = 78;
 const MAX_VALUES = 4;
 
 /** Word-wraps text to this width. Longer words aren't split. */
-export function wrapped(text: string, width: number): string {
+export function wrapWords(text: string, width: number): string {
   const lines = text.split("\n").map((line) => {
     let result = "";
     let last = 0;
@@ -25,24 +25,24 @@ const indented = (text: string, by: number): string => text.replace(/^/gm, " ".r
  * @param path the field's path
  * @returns undefined if there is no such field
  */
-export function explained(schema: Schema, path: readonly string[], document: Document, recursive: boolean): string | undefined {
+export function explainField(schema: Schema, path: readonly string[], document: Document, recursive: boolean): string | undefined {
   const [name, ...rest] = path;
-  const target = resolved(schema, document);
+  const target = resolveRef(schema, document);
   if (name === undefined) {
     const fields = fieldList(schema, document, recursive, 1, new Set());
-    const text = indented(wrapped(descriptions(target, document) || "<empty>", WIDTH - 2), 4);
+    const text = indented(wrapWords(descriptions(target, document) || "<empty>", WIDTH - 2), 4);
     const docs = target.externalDocs ? `\nEXTERNAL DOCS:\n${docsOf(target.externalDocs, 4)}` : "";
     return `DESCRIPTION:\n${text}\n${docs}${fields === "" ? "" : `FIELDS:\n${fields}`}`;
   }
   const field = target.properties?.[name];
   if (field) {
-    const inner = explained(field, rest, document, recursive);
+    const inner = explainField(field, rest, document, recursive);
     if (inner === undefined || rest.length > 0) return inner;
     const values = field.enum ? `ENUM:${field.enum.map((value) => `\n    ${value === "" ? '""' : value}`).join("")}` : "";
-    return `FIELD: ${name} <${typeOf(field, document)}>\n${values}\n\n${inner}`;
+    return `FIELD: ${name} <${formatSchemaType(field, document)}>\n${values}\n\n${inner}`;
   }
-  for (const next of [target.items, valuesOf(target), ...(target.allOf ?? [])]) {
-    const found = next && explained(next, path, document, recursive);
+  for (const next of [target.items, getValuesSchema(target), ...(target.allOf ?? [])]) {
+    const found = next && explainField(next, path, document, recursive);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -50,31 +50,31 @@ export function explained(schema: Schema, path: readonly string[], document: Doc
 
 /** The descriptions of a schema and of everything that it consists of. */
 function descriptions(schema: Schema, document: Document): string {
-  const target = resolved(schema, document);
+  const target = resolveRef(schema, document);
   const descriptionText = target.description ? `${target.description}\n` : "";
-  const parts = [...(target.allOf ?? []), target.items, valuesOf(target)];
+  const parts = [...(target.allOf ?? []), target.items, getValuesSchema(target)];
   return descriptionText + parts.map((part) => (part ? descriptions(part, document) : "")).join("");
 }
 
 function fieldList(schema: Schema, document: Document, recursive: boolean, level: number, seen: ReadonlySet<string>): string {
   if (schema.$ref && seen.has(schema.$ref)) return "";
   const known = schema.$ref ? new Set([...seen, schema.$ref]) : seen;
-  const target = resolved(schema, document);
+  const target = resolveRef(schema, document);
   let text = "";
   for (const [name, field] of Object.entries(target.properties ?? {}).sort(([a], [b]) => (a < b ? -1 : 1))) {
     text += fieldText(target, name, field, document, recursive, 2 * level);
     if (recursive) text += fieldList(field, document, true, level + 1, known);
   }
-  for (const part of [...(target.allOf ?? []), target.items, valuesOf(target)])
+  for (const part of [...(target.allOf ?? []), target.items, getValuesSchema(target)])
     if (part) text += fieldList(part, document, recursive, level, known);
   return text;
 }
 
 function fieldText(schema: Schema, name: string, field: Schema, document: Document, isShort: boolean, indent: number): string {
   const required = schema.required?.includes(name) ? " -required-" : "";
-  const head = `${" ".repeat(indent)}${name}\t<${typeOf(field, document)}>${required}${valuesText(field, indent)}\n`;
+  const head = `${" ".repeat(indent)}${name}\t<${formatSchemaType(field, document)}>${required}${valuesText(field, indent)}\n`;
   if (isShort) return head;
-  const text = indented(wrapped(field.description || "<no description>", WIDTH - indent), indent + 2);
+  const text = indented(wrapWords(field.description || "<no description>", WIDTH - indent), indent + 2);
   const docs = field.externalDocs ? `\n${" ".repeat(indent + 2)}EXTERNAL DOCS:\n${docsOf(field.externalDocs, indent + 4)}` : "";
   return `${head}${text}\n${docs}\n`;
 }
@@ -86,6 +86,6 @@ function valuesText({ enum: values }: Schema, indent: number): string {
 }
 
 function docsOf({ description, url }: NonNullable<Schema["externalDocs"]>, indent: number): string {
-  const text = description ? `${indented(wrapped(description, WIDTH + 2 - indent), indent)}\n` : "";
+  const text = description ? `${indented(wrapWords(description, WIDTH + 2 - indent), indent)}\n` : "";
   return text + (url ? `${" ".repeat(indent)}URL: ${url}\n` : "");
 }

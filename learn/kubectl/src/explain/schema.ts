@@ -25,23 +25,23 @@ export interface Document {
 const PREFIX = "#/components/schemas/";
 
 /** Resolves a $ref. Other schemas are returned as they are. */
-export function resolved(schema: Schema, { components }: Document): Schema {
+export function resolveRef(schema: Schema, { components }: Document): Schema {
   const { $ref } = schema;
   return ($ref?.startsWith(PREFIX) && components?.schemas?.[$ref.slice(PREFIX.length)]) || schema;
 }
 
 /** The schema of a map's values. */
-export const valuesOf = ({ additionalProperties }: Schema): Schema | undefined =>
+export const getValuesSchema = ({ additionalProperties }: Schema): Schema | undefined =>
   isObject(additionalProperties) ? (additionalProperties as Schema) : undefined;
 
 /** Returns a type such as "string", "[]Container" or "map[string]string". */
-export function typeOf(schema: Schema, document: Document): string {
-  const values = valuesOf(schema);
-  if (schema.items) return `[]${typeOf(schema.items, document)}`;
-  if (values) return `map[string]${typeOf(values, document)}`;
-  if (schema.allOf && hasLength(schema.allOf, 1) && !schema.properties) return typeOf(schema.allOf[0], document);
+export function formatSchemaType(schema: Schema, document: Document): string {
+  const values = getValuesSchema(schema);
+  if (schema.items) return `[]${formatSchemaType(schema.items, document)}`;
+  if (values) return `map[string]${formatSchemaType(values, document)}`;
+  if (schema.allOf && hasLength(schema.allOf, 1) && !schema.properties) return formatSchemaType(schema.allOf[0], document);
   if (schema.$ref) {
-    const { type, $ref } = resolved(schema, document);
+    const { type, $ref } = resolveRef(schema, document);
     return $ref === undefined && type && type !== "object" ? type : afterLast(schema.$ref, "/").split(".").at(-1) || "Object";
   }
   return !schema.type || schema.type === "object" ? "Object" : schema.type;

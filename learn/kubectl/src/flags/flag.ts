@@ -43,7 +43,7 @@ export const duration = (help: string, initialMs = 0): Flag<number> => ({
   initial: initialMs,
   help,
   shown: `${initialMs / 1000}s`,
-  parse: durationOf,
+  parse: parseDurationFlag,
 });
 
 /** A comma-separated list. The flag may be repeated. */
@@ -76,7 +76,7 @@ function intOf(value: string): number {
 }
 
 /** @throws Error with the message of Go's time.ParseDuration */
-export function durationOf(value: string): number {
+export function parseDurationFlag(value: string): number {
   const durationMs = parseDuration(value);
   if (durationMs !== undefined) return durationMs;
   const quoted = JSON.stringify(value);

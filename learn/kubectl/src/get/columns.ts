@@ -1,6 +1,6 @@
 import { CommandError } from "../errors.ts";
 import { type CustomColumn, columnCells, columnHeaders, parseColumnFile, parseColumns } from "../print/columns.ts";
-import { itemsOf, type Print, printerOf } from "../print/output.ts";
+import { createPrinter, getItems, type Print } from "../print/output.ts";
 import { TABLE, TabWriter } from "../print/tab-writer.ts";
 import type { GetCall } from "./options.ts";
 
@@ -9,13 +9,13 @@ const MORE_FORMATS = ["custom-columns", "custom-columns-file", "wide"];
 /** Returns the printer for entire objects, including the custom-columns formats of `kubectl get`. @throws CommandError */
 export async function objectPrinter({ flags, env }: GetCall): Promise<Print> {
   const columns = await columnsOf(flags.output, flags.template, env.files);
-  if (!columns) return printerOf(flags, env.files, MORE_FORMATS);
+  if (!columns) return createPrinter(flags, env.files, MORE_FORMATS);
   const writer = new TabWriter(TABLE);
   let headers = flags["no-headers"] ? "" : columnHeaders(columns);
   return (object) => {
     const text =
       headers +
-      itemsOf(object)
+      getItems(object)
         .map((item) => columnCells(columns, item))
         .join("");
     headers = "";

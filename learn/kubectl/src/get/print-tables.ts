@@ -1,8 +1,8 @@
 /** A server-side table and the kind of its objects. */
 
-import { ageOf, isNotFound, isObject, type KubeObject, type Table } from "@flotilla/api";
+import { formatAge, isNotFound, isObject, type KubeObject, type Table } from "@flotilla/api";
 import type { NonEmpty } from "@flotilla/base";
-import { messageOf, throwAll } from "../errors.ts";
+import { formatError, throwAll } from "../errors.ts";
 import { readFiles } from "../objects/files.ts";
 import { ofList, type ResourceInfo, readOne, readPages } from "../objects/found.ts";
 import type { ResourceQuery } from "../objects/select.ts";
@@ -83,7 +83,7 @@ async function readTables(call: GetCall, requested: readonly ResourceQuery[]): P
       }
     } catch (error) {
       if (flags["ignore-not-found"] && isNotFound(error)) continue;
-      if (!errors.some((other) => messageOf(other) === messageOf(error))) errors.push(error);
+      if (!errors.some((other) => formatError(other) === formatError(error))) errors.push(error);
     }
   }
   return { tables, errors };
@@ -108,7 +108,7 @@ export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTa
     { name: "Age", type: "string" },
   ] as const;
   const rows = objects.map((object) => ({
-    cells: [object.metadata.name ?? "", ageOf(object.metadata.creationTimestamp, env.clock.now())],
+    cells: [object.metadata.name ?? "", formatAge(object.metadata.creationTimestamp, env.clock.now())],
     object,
   }));
   return { kind, table: { kind: "Table", apiVersion: "meta.k8s.io/v1", metadata: {}, columnDefinitions: [...columnDefinitions], rows } };

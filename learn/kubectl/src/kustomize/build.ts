@@ -3,12 +3,12 @@
 import { isObject, type KubeObject } from "@flotilla/api";
 import { isNonEmpty } from "@flotilla/base";
 import type { Environment } from "../environment.ts";
-import { CommandError, messageOf } from "../errors.ts";
+import { CommandError, formatError } from "../errors.ts";
 import { readDocuments } from "./documents.ts";
-import { addGenerated, generate, hashOf } from "./generate.ts";
+import { addGenerated, computeHash, generate } from "./generate.ts";
 import { deprecationWarnings, type Kustomization, type Patch, type Replacement, readKustomization } from "./kustomization.ts";
 import { addAnnotations, addLabels } from "./labels.ts";
-import { patched } from "./patches.ts";
+import { applyPatch } from "./patches.ts";
 import { fixReferences } from "./references.ts";
 import { replaceValues } from "./replace-values.ts";
 import { Resource } from "./resource.ts";
@@ -22,7 +22,7 @@ export async function build(env: Environment, dir: string): Promise<KubeObject[]
   const target = new Target(env, dir.replace(/(?<=.)\/+$/, ""));
   const kustomization = await target.read();
   const resources = await target.build(kustomization, []);
-  for (const one of resources) if (one.needsHash) one.rename(`${one.now.name}-${hashOf(one)}`);
+  for (const one of resources) if (one.needsHash) one.rename(`${one.now.name}-${computeHash(one)}`);
   fixReferences(resources);
   const sorted = kustomization.sortOptions?.order === "fifo" ? resources : byKind(resources);
   return sorted.map(({ object }) => object);
@@ -116,7 +116,7 @@ class Target {
     let all = given;
     for (const entry of kustomization.patchesStrategicMerge ?? []) {
       const bytes = entry.includes("\n") ? undefined : await this.env.files.read(this.resolveInRoot(entry));
-      all = patched(all, bytes ? new TextDecoder().decode(bytes) : entry, {}, entry);
+      all = applyPatch(all, bytes ? new TextDecoder().decode(bytes) : entry, {}, entry);
     }
     for (const patch of kustomization.patches ?? []) all = await this.patch(all, patch);
     if (namespace) for (const one of all) setNamespace(one, namespace);
@@ -136,8 +136,8 @@ class Target {
   private async patch(resources: readonly Resource[], patch: Patch): Promise<Resource[]> {
     const { path, patch: text } = patch;
     if (path && text) throw new CommandError(`patch and path can't be set at the same time\npatch: ${text}\npath: ${path}\n`);
-    if (path) return patched(resources, await this.text(path), patch, `[path: ${JSON.stringify(path)}]`);
-    if (text) return patched(resources, text, patch, `[patch: ${JSON.stringify(text.trim())}]`);
+    if (path) return applyPatch(resources, await this.text(path), patch, `[path: ${JSON.stringify(path)}]`);
+    if (text) return applyPatch(resources, text, patch, `[patch: ${JSON.stringify(text.trim())}]`);
     throw new CommandError("must specify one of patch and path in\n{}\n");
   }
 
@@ -156,9 +156,13 @@ class Target {
     if (await env.files.list(fullPath)) {
       const target = this.subTarget(path);
       const kustomization = await target.read().catch((error) => {
-        throw new CommandError(`accumulating resources: accumulation err='accumulating resources from '${path}'': ${messageOf(error)}`, 1, {
-          cause: error,
-        });
+        throw new CommandError(
+          `accumulating resources: accumulation err='accumulating resources from '${path}'': ${formatError(error)}`,
+          1,
+          {
+            cause: error,
+          },
+        );
       });
       if (kustomization.kind === "Component")
         throw new CommandError(`accumulating resources: expected kind != 'Component' for path '${target.dir}'`);
@@ -166,7 +170,7 @@ class Target {
     }
     const text = await this.text(path).catch(async (error) => {
       throw notLoaded(
-        `accumulating resources from '${path}': ${messageOf(error)}`,
+        `accumulating resources from '${path}': ${formatError(error)}`,
         fullPath,
         (await env.files.read(fullPath)) ? "file" : "nothing",
       );

@@ -111,7 +111,7 @@ const LETTERS: Record<string, string> = { 0: "g", 1: "h", 3: "k", a: "m", e: "t"
 const HASH_LENGTH = 10;
 
 /** Returns the name suffix hash. Some hex digits are replaced, so that it can't look like a word or a number. */
-export function hashOf({ object }: Resource): string {
+export function computeHash({ object }: Resource): string {
   const { kind, data, binaryData, type } = object as WithData;
   // Upstream reads the name from the wrong field, so the hash doesn't depend on it.
   const content = { kind, name: "", data: data ?? "", ...(binaryData && { binaryData }), ...(kind === "Secret" && { type }) };

@@ -8,7 +8,7 @@ const DIRECTIVE = "$patch";
 const withoutDirective = ({ [DIRECTIVE]: _, ...rest }: Obj): Obj => rest;
 
 /** @returns undefined if the patch deletes the object */
-export function merged(type: StructType | undefined, live: Obj, patch: Obj): Obj | undefined {
+export function mergePatch(type: StructType | undefined, live: Obj, patch: Obj): Obj | undefined {
   if (patch[DIRECTIVE] === "delete") return undefined;
   if (patch[DIRECTIVE] === "replace") return withoutDirective(patch);
   const result = { ...live };
@@ -24,7 +24,7 @@ function mergedMember(field: Field | undefined, live: unknown, value: unknown): 
   if (value === null) return undefined;
   if (isObject(value)) {
     const inner = field?.container === "one" && field.ref !== undefined ? findStruct(field.ref) : undefined;
-    return merged(inner, isObject(live) ? live : {}, value);
+    return mergePatch(inner, isObject(live) ? live : {}, value);
   }
   if (!Array.isArray(value) || !Array.isArray(live) || !field?.patchStrategies.includes("merge")) return value;
   return mergedList(field, live, value);
@@ -45,7 +45,7 @@ function mergedList(field: Field, live: readonly unknown[], patch: readonly unkn
   const first = (patch as Obj[]).flatMap((item) => {
     const at = left.findIndex((other) => isSame(other, item));
     const [old = {}] = at < 0 ? [] : left.splice(at, 1);
-    return merged(type, old, item) ?? [];
+    return mergePatch(type, old, item) ?? [];
   });
   return [...first, ...left];
 }

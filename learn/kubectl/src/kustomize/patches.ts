@@ -1,11 +1,11 @@
-import { isObject, type KubeObject, schemaOf } from "@flotilla/api";
+import { getSchemaName, isObject, type KubeObject } from "@flotilla/api";
 import { applyJsonPatch } from "@flotilla/api/patch/json-patch.ts";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
-import { CommandError, messageOf } from "../errors.ts";
-import { quoted } from "../print/go-text.ts";
+import { CommandError, formatError } from "../errors.ts";
+import { quote } from "../print/go-text.ts";
 import { readDocuments } from "./documents.ts";
 import type { Patch } from "./kustomization.ts";
-import { merged } from "./merge.ts";
+import { mergePatch } from "./merge.ts";
 import { idText, type Resource } from "./resource.ts";
 import { isSelected } from "./select.ts";
 
@@ -13,7 +13,7 @@ import { isSelected } from "./select.ts";
  * Applies a patch to the objects that it names or selects. Those that it deletes are missing in the result.
  * @param text the patch: either objects with the fields that change, or a list of JSON patch operations
  */
-export function patched(resources: readonly Resource[], text: string, { target, options = {} }: Patch, source: string): Resource[] {
+export function applyPatch(resources: readonly Resource[], text: string, { target, options = {} }: Patch, source: string): Resource[] {
   const trees = readDocuments(text, source);
   if (trees.length === 0) throw new CommandError(`unable to parse SM or JSON patch from ${source}`);
   if (Array.isArray(trees[0])) {
@@ -32,7 +32,7 @@ export function patched(resources: readonly Resource[], text: string, { target, 
     const matched = target ? left.filter((one) => isSelected(one, target)) : left.filter((one) => one.isNamed(patch));
     if (!target && matched.length === 0)
       throw new CommandError(
-        `no resource matches strategic merge patch ${quoted(idText(patch))}: no matches for Id ${idText(patch)}; failed to find unique target for patch ${idText(patch)}`,
+        `no resource matches strategic merge patch ${quote(idText(patch))}: no matches for Id ${idText(patch)}; failed to find unique target for patch ${idText(patch)}`,
       );
     left = left.filter((one) => !matched.includes(one) || change(one, patch, options));
   }
@@ -45,16 +45,16 @@ function applyOperations(resource: Resource, operations: unknown): void {
   try {
     applyJsonPatch(object, operations);
   } catch (error) {
-    throw new CommandError(messageOf(error), 1, { cause: error });
+    throw new CommandError(formatError(error), 1, { cause: error });
   }
 }
 
 /** @returns false if the patch deletes the object */
 function change(resource: Resource, patch: KubeObject, { allowNameChange, allowKindChange }: NonNullable<Patch["options"]>): boolean {
   const { object, now } = resource;
-  const type = findStruct(schemaOf({ group: resource.group, version: resource.version, kind: resource.kind }));
+  const type = findStruct(getSchemaName({ group: resource.group, version: resource.version, kind: resource.kind }));
   const { apiVersion, kind } = object;
-  const result = merged(type, object as Record<string, unknown>, patch as Record<string, unknown>) as KubeObject | undefined;
+  const result = mergePatch(type, object as Record<string, unknown>, patch as Record<string, unknown>) as KubeObject | undefined;
   if (!result) return false;
   resource.names.push(now);
   for (const key of Object.keys(object)) delete (object as Record<string, unknown>)[key];

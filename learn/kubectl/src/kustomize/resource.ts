@@ -1,4 +1,4 @@
-import { BUILTIN_RESOURCES, cloneJson, groupOf, isObject, type KubeObject } from "@flotilla/api";
+import { BUILTIN_RESOURCES, cloneJson, getApiGroup, isObject, type KubeObject } from "@flotilla/api";
 
 interface Name {
   readonly name: string;
@@ -31,7 +31,7 @@ export class Resource {
   }
 
   get group(): string {
-    return groupOf(this.object.apiVersion ?? "");
+    return getApiGroup(this.object.apiVersion ?? "");
   }
 
   get version(): string {
@@ -47,7 +47,7 @@ export class Resource {
     const { kind, apiVersion = "", metadata } = other;
     const isSame = ({ name, namespace }: Name) =>
       name === metadata?.name && (namespace ?? "default") === (metadata?.namespace ?? "default");
-    return kind === this.kind && groupOf(apiVersion) === this.group && [...this.names, this.now].some(isSame);
+    return kind === this.kind && getApiGroup(apiVersion) === this.group && [...this.names, this.now].some(isSame);
   }
 
   rename(name: string): void {
@@ -70,5 +70,5 @@ export class Resource {
 }
 
 export function idText({ kind = "", apiVersion = "", metadata }: KubeObject): string {
-  return `${kind}.${apiVersion.split("/").at(-1)}.${groupOf(apiVersion) || "[noGrp]"}/${metadata?.name || "[noName]"}.${metadata?.namespace || "[noNs]"}`;
+  return `${kind}.${apiVersion.split("/").at(-1)}.${getApiGroup(apiVersion) || "[noGrp]"}/${metadata?.name || "[noName]"}.${metadata?.namespace || "[noNs]"}`;
 }

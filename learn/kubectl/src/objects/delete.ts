@@ -1,7 +1,7 @@
 import { CommandError } from "../errors.ts";
 import type { Flag } from "../flags/flag.ts";
 import type { Server } from "../server/server.ts";
-import { pathOf, type ResourceInfo } from "./found.ts";
+import { getResourcePath, type ResourceInfo } from "./found.ts";
 import type { DryRun } from "./write.ts";
 
 const CASCADES = { background: "Background", foreground: "Foreground", orphan: "Orphan" } as const;
@@ -41,6 +41,6 @@ export async function deleteObject(
     ...(graceSeconds < 0 ? {} : { gracePeriodSeconds: graceSeconds }),
     ...(dryRun === "server" ? { dryRun: ["All"] } : {}),
   };
-  const response = await server.request(pathOf(found), { method: "DELETE", body: options });
+  const response = await server.request(getResourcePath(found), { method: "DELETE", body: options });
   return response.kind === "Status" ? response.details?.uid : response.metadata?.uid;
 }

@@ -4,7 +4,8 @@ import { errorMessage, readJson } from "@flotilla/base";
 import { parseDocument } from "yaml";
 import { CommandError } from "../errors.ts";
 
-export const documentsOf = (text: string): string[] => text.split(/^---(?:[ \t].*)?$/m).filter((document) => /^[^#\n]*\S/m.test(document));
+export const splitDocuments = (text: string): string[] =>
+  text.split(/^---(?:[ \t].*)?$/m).filter((document) => /^[^#\n]*\S/m.test(document));
 
 /** The limits of request bodies don't apply here: a file may hold a List with any number of objects. */
 function readDocument(text: string): unknown {

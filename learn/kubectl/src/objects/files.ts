@@ -6,7 +6,7 @@ import { build } from "../kustomize/build.ts";
 import { compactJson } from "../print/json.ts";
 import { yamlText } from "../print/yaml.ts";
 import type { Kinds } from "../server/kinds.ts";
-import { documentsOf, parse } from "./documents.ts";
+import { parse, splitDocuments } from "./documents.ts";
 import { inNamespace, type ResourceInfo } from "./found.ts";
 
 export const FILE_FLAGS = {
@@ -42,8 +42,8 @@ export async function readFiles(
 ): Promise<{ found: ResourceInfo[]; errors: unknown[] }> {
   const found: ResourceInfo[] = [];
   const errors: unknown[] = [];
-  for (const { source, text } of await textsOf(env, options)) {
-    for (const document of documentsOf(text)) {
+  for (const { source, text } of await readTexts(env, options)) {
+    for (const document of splitDocuments(text)) {
       try {
         for (const object of objectsOf(document, source))
           found.push(inNamespace(await recognized(kinds, object, source), namespace, explicitNamespace));
@@ -58,7 +58,7 @@ export async function readFiles(
 }
 
 /** @throws CommandError if a file doesn't exist */
-export async function textsOf(env: Environment, { filename, kustomize, recursive }: FileOptions): Promise<Text[]> {
+export async function readTexts(env: Environment, { filename, kustomize, recursive }: FileOptions): Promise<Text[]> {
   const { files, input } = env;
   if (kustomize) {
     if (filename.length > 0) throw new CommandError("only one of -f or -k can be specified");

@@ -16,13 +16,13 @@ export interface ResourceInfo {
   readonly source?: string;
 }
 
-export const pathOf = ({ kind, namespace, name }: Omit<ResourceInfo, "object">, subresource?: string): string =>
+export const getResourcePath = ({ kind, namespace, name }: Omit<ResourceInfo, "object">, subresource?: string): string =>
   resourcePath(kind, namespace, name, subresource);
 
-export const apiVersionOf = ({ group, version }: Kind): string => (group === "" ? version : `${group}/${version}`);
+export const getApiVersion = ({ group, version }: Kind): string => (group === "" ? version : `${group}/${version}`);
 
 /** "apps/v1, Resource=deployments" */
-const listName = (kind: Kind): string => `${apiVersionOf(kind)}, Resource=${kind.resource}`;
+const listName = (kind: Kind): string => `${getApiVersion(kind)}, Resource=${kind.resource}`;
 
 export interface ReadOptions {
   readonly accept?: string | undefined;
@@ -110,7 +110,7 @@ export const ofList = (kind: Kind, item: KubeObject): ResourceInfo => ({
   kind,
   namespace: item.metadata.namespace,
   name: item.metadata.name ?? "",
-  object: { apiVersion: apiVersionOf(kind), kind: kind.kind, ...item },
+  object: { apiVersion: getApiVersion(kind), kind: kind.kind, ...item },
 });
 
 /** Defaults a manifest's namespace to the command's. @throws CommandError if it conflicts with --namespace */

@@ -2,7 +2,7 @@ import { canonicalQuantity } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
 
 /** Parses a resource list such as "cpu=1,memory=64Mi". @throws CommandError */
-export const limitsOf = (text: string): Record<string, string> => (text === "" ? {} : Object.fromEntries(text.split(",").map(limitOf)));
+export const parseLimits = (text: string): Record<string, string> => (text === "" ? {} : Object.fromEntries(text.split(",").map(limitOf)));
 
 function limitOf(statement: string): [string, string] {
   const [key = "", value, ...more] = statement.split("=");

@@ -13,7 +13,7 @@ export interface ReplicaSets {
 }
 
 /** Reads the replica sets of a deployment. */
-export async function replicaSetsOf(
+export async function findReplicaSets(
   read: { list<T>(path: string, query?: Query): Promise<T[]> },
   { metadata, spec }: Deployment,
 ): Promise<ReplicaSets> {
@@ -35,4 +35,4 @@ export function withoutHash(template: PodTemplateSpec | undefined): PodTemplateS
   return copy;
 }
 
-export const revisionOf = ({ metadata }: ReplicaSet): number => Number(metadata.annotations?.[REVISION] ?? Number.NaN);
+export const getRevision = ({ metadata }: ReplicaSet): number => Number(metadata.annotations?.[REVISION] ?? Number.NaN);

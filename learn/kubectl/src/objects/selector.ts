@@ -5,7 +5,7 @@ import { CommandError } from "../errors.ts";
 const OPERATORS: Record<string, string> = { in: "In", notin: "NotIn", "!=": "NotIn", exists: "Exists", "!": "DoesNotExist" };
 
 /** Parses a selector such as "app=web,tier in (a,b)". @throws CommandError */
-export function selectorOf(text: string): LabelSelector {
+export function parseSelector(text: string): LabelSelector {
   const requirements = parseRequirements(text);
   if (typeof requirements === "string")
     throw new CommandError(`couldn't parse the selector string ${JSON.stringify(text)}: ${requirements}`);

@@ -1,12 +1,12 @@
 import { ApiError, type KubeObject } from "@flotilla/api";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Call } from "../command.ts";
-import { CommandError, messageOf } from "../errors.ts";
+import { CommandError, formatError } from "../errors.ts";
 import { bool, type Flag, text } from "../flags/flag.ts";
-import { quoted } from "../print/go-text.ts";
-import { type MemberOrder, nameOf, OUTPUT_FLAGS, type OutputFlags, printerOf } from "../print/output.ts";
+import { quote } from "../print/go-text.ts";
+import { createPrinter, formatObjectName, type MemberOrder, OUTPUT_FLAGS, type OutputFlags } from "../print/output.ts";
 import type { Query, Server } from "../server/server.ts";
-import { pathOf, type ResourceInfo } from "./found.ts";
+import { getResourcePath, type ResourceInfo } from "./found.ts";
 
 export type DryRun = "none" | "client" | "server";
 
@@ -32,7 +32,7 @@ const validate: Flag<Validation> = {
     if (/^(strict|1|t|true)$/i.test(value)) return "Strict";
     if (/^(ignore|0|f|false)$/i.test(value)) return "Ignore";
     if (value === "warn") return "Warn";
-    throw new CommandError(`invalid - validate option ${quoted(value)}; must be one of: strict (or true), warn, ignore (or false)`);
+    throw new CommandError(`invalid - validate option ${quote(value)}; must be one of: strict (or true), warn, ignore (or false)`);
   },
 };
 
@@ -74,8 +74,9 @@ export async function resultPrinter(
   order?: MemberOrder,
 ): Promise<(object: KubeObject, operation: string) => void> {
   if (flags.output === "" && flags.template === "")
-    return (object, operation) => print(`${nameOf(object)}${operation === "" ? "" : ` ${operation}`}${SUFFIXES[flags["dry-run"]]}\n`);
-  const printer = await printerOf(flags, env.files, [], order);
+    return (object, operation) =>
+      print(`${formatObjectName(object)}${operation === "" ? "" : ` ${operation}`}${SUFFIXES[flags["dry-run"]]}\n`);
+  const printer = await createPrinter(flags, env.files, [], order);
   return (object) => print(printer(object));
 }
 
@@ -85,7 +86,7 @@ export const printsObjects = ({ flags: { output } }: WriteCall): boolean => outp
 /** Adds the operation and the source file to an error. */
 export function withSource(error: unknown, verb: string, source: string | undefined): unknown {
   if (!source) return error;
-  const message = `error when ${verb} ${quoted(source)}: ${messageOf(error)}`;
+  const message = `error when ${verb} ${quote(source)}: ${formatError(error)}`;
   return error instanceof ApiError ? new ApiError({ ...error.status, message }) : new CommandError(message);
 }
 
@@ -114,4 +115,4 @@ export const patchObject = (
   query: Query,
   subresource?: string,
 ): Promise<KubeObject> =>
-  server.request(pathOf(found, subresource), { method: "PATCH", body: patch, contentType: PATCH_TYPES[type], query });
+  server.request(getResourcePath(found, subresource), { method: "PATCH", body: patch, contentType: PATCH_TYPES[type], query });

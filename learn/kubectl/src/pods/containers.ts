@@ -1,6 +1,6 @@
 import type { Pod } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
-import { quoted } from "../print/go-text.ts";
+import { quote } from "../print/go-text.ts";
 
 /** The annotation that names a pod's default container. */
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
@@ -20,12 +20,12 @@ const listOf = ({ spec }: Pod): string =>
  * @param notify called with a message if one of several containers was chosen by default
  * @throws CommandError if there is no such container
  */
-export function containerOf(pod: Pod, requested: string, notify: (text: string) => void): string {
+export function resolveContainer(pod: Pod, requested: string, notify: (text: string) => void): string {
   const { spec, metadata } = pod;
   const name = requested || metadata.annotations?.[DEFAULT_CONTAINER] || "";
   if (name === "") {
     const first = spec.containers[0]!.name;
-    if (hasSeveral(pod)) notify(`Defaulted container ${quoted(first)} out of: ${listOf(pod)}\n`);
+    if (hasSeveral(pod)) notify(`Defaulted container ${quote(first)} out of: ${listOf(pod)}\n`);
     return first;
   }
   const all = [spec?.containers, spec?.initContainers, spec?.ephemeralContainers].flatMap((containers) => namesOf(containers));

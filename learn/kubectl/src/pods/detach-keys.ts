@@ -3,7 +3,7 @@ import { CommandError } from "../errors.ts";
 const CONTROL = 0x40;
 
 /** Parses keys such as "ctrl-p,ctrl-q" or "x". @throws CommandError */
-export function detachKeysOf(text: string): Uint8Array {
+export function parseDetachKeys(text: string): Uint8Array {
   const keys = text.split(",").map((key) => {
     const [, control] = /^ctrl-([a-z@[\\\]^_])$/.exec(key) ?? [];
     if (control !== undefined) return control.toUpperCase().charCodeAt(0) - CONTROL;

@@ -1,7 +1,7 @@
 import { isNotFound, isPodReady, type LabelSelector, type Pod, type Stored } from "@flotilla/api";
 import { isNonEmpty, type NonEmpty, sleep } from "@flotilla/base";
 import type { Call } from "../command.ts";
-import { CommandError, messageOf } from "../errors.ts";
+import { CommandError, formatError } from "../errors.ts";
 import { readArguments } from "../objects/arguments.ts";
 import type { ResourceInfo } from "../objects/found.ts";
 import { readAll } from "../objects/found.ts";
@@ -25,7 +25,7 @@ export async function namedObject({ server, kinds, namespace }: FindCall, name: 
  * Returns the pods of an object, the best ones first. If there are none yet, it waits for one.
  * @throws CommandError if the object has no pods
  */
-export async function podsOf(
+export async function findPods(
   call: FindCall,
   { kind, object }: ResourceInfo,
   timeoutMs: number,
@@ -55,5 +55,5 @@ function byPreference(a: Stored<Pod>, b: Stored<Pod>): number {
 /** The errors of `kubectl logs` also name the namespace. */
 export const inNamespace = (error: unknown, namespace: string): unknown =>
   isNotFound(error)
-    ? new CommandError(`error from server (NotFound): ${messageOf(error)} in namespace ${JSON.stringify(namespace)}`)
+    ? new CommandError(`error from server (NotFound): ${formatError(error)} in namespace ${JSON.stringify(namespace)}`)
     : error;

@@ -1,10 +1,10 @@
 /** Formats values as Go's fmt does, for the templates of kubectl. */
 import { isObject } from "@flotilla/api";
-import { exponentText, floatText, goSource, goText, quoted } from "./go-text.ts";
-import { type GoNumber, numberOf, typeOf } from "./go-values.ts";
+import { exponentText, floatText, goSource, goText, quote } from "./go-text.ts";
+import { type GoNumber, getGoType, toGoNumber } from "./go-values.ts";
 
 /** Like fmt.Sprint: adds a space between two values if neither is a string. */
-export const printed = (values: readonly unknown[]): string =>
+export const sprint = (values: readonly unknown[]): string =>
   values
     .map((value, at) => (at > 0 && typeof value !== "string" && typeof values[at - 1] !== "string" ? " " : "") + goText(value))
     .join("");
@@ -25,7 +25,7 @@ export function printf(format: string, ...values: unknown[]): string {
   let isReordered = false;
   const star = (text: string | undefined): number | undefined => {
     if (text !== "*") return text === undefined ? undefined : Number(text);
-    return Number(numberOf(values[next++])?.value ?? 0);
+    return Number(toGoNumber(values[next++])?.value ?? 0);
   };
   const jump = (position: string | undefined) => {
     if (position === undefined) return;
@@ -51,17 +51,17 @@ export function printf(format: string, ...values: unknown[]): string {
     },
   );
   if (isReordered || next >= values.length) return text;
-  const extra = values.slice(next).map((value) => (value === null ? "<nil>" : `${typeOf(value)}=${goText(value)}`));
+  const extra = values.slice(next).map((value) => (value === null ? "<nil>" : `${getGoType(value)}=${goText(value)}`));
   return `${text}%!(EXTRA ${extra.join(", ")})`;
 }
 
 function formatted(value: unknown, verb: Verb, depth: number): string {
   const { letter, flags } = verb;
-  if (letter === "T") return padded(value === null ? "<nil>" : typeOf(value), verb);
+  if (letter === "T") return padded(value === null ? "<nil>" : getGoType(value), verb);
   if (value === null || value === undefined) return depth > 0 || letter === "v" ? padded("<nil>", verb) : `%!${letter}(<nil>)`;
   if (letter === "v" && flags.includes("#")) return padded(goSource(value), verb);
   if (Array.isArray(value)) return `[${value.map((item) => formatted(item, verb, depth + 1)).join(" ")}]`;
-  const number = numberOf(value);
+  const number = toGoNumber(value);
   const text = number ? numberText(number, verb) : typeof value === "string" ? stringText(value, verb) : undefined;
   if (text !== undefined) return text;
   if (typeof value === "boolean" && /[tv]/.test(letter)) return padded(String(value), verb);
@@ -69,7 +69,7 @@ function formatted(value: unknown, verb: Verb, depth: number): string {
     const members = Object.keys(value).sort();
     return `map[${members.map((key) => `${formatted(key, verb, depth + 1)}:${formatted(value[key], verb, depth + 1)}`).join(" ")}]`;
   }
-  return `%!${letter}(${typeOf(value)}=${formatted(value, { ...verb, letter: "v" }, depth)})`;
+  return `%!${letter}(${getGoType(value)}=${formatted(value, { ...verb, letter: "v" }, depth)})`;
 }
 
 function padded(text: string, { flags, width }: Verb): string {
@@ -85,7 +85,7 @@ function stringText(value: string, verb: Verb): string | undefined {
   const { letter, flags, precision } = verb;
   const text = precision === undefined ? value : [...value].slice(0, precision).join("");
   if (letter === "s" || letter === "v") return padded(text, verb);
-  if (letter === "q") return padded(flags.includes("#") && !/[`\x00-\x08\x0a-\x1f\x7f]/.test(text) ? `\`${text}\`` : quoted(text), verb);
+  if (letter === "q") return padded(flags.includes("#") && !/[`\x00-\x08\x0a-\x1f\x7f]/.test(text) ? `\`${text}\`` : quote(text), verb);
   if (letter !== "x" && letter !== "X") return undefined;
   const bytes = [...new TextEncoder().encode(value).slice(0, precision)].map((byte) => byte.toString(16).padStart(2, "0"));
   const hex = (flags.includes("#") ? "0x" : "") + bytes.join(flags.includes(" ") ? " " : "");
@@ -114,7 +114,7 @@ const BASES: Record<string, readonly [base: number, prefix: string]> = {
 function integerIn(value: number | bigint, { letter, flags, precision = 0 }: Verb): string | undefined {
   const char = () => String.fromCodePoint(Number(value));
   if (letter === "c") return char();
-  if (letter === "q") return `'${quoted(char()).slice(1, -1).replace('\\"', '"').replace("'", "\\'")}'`;
+  if (letter === "q") return `'${quote(char()).slice(1, -1).replace('\\"', '"').replace("'", "\\'")}'`;
   if (letter === "U") return `U+${value.toString(16).toUpperCase().padStart(4, "0")}`;
   const [base, prefix] = BASES[letter] ?? [];
   if (base === undefined) return undefined;

@@ -1,11 +1,11 @@
 import { isObject } from "@flotilla/api";
-import { numberOf } from "./go-values.ts";
+import { toGoNumber } from "./go-values.ts";
 
 /** Writes a value as Go's fmt does with %v: `map[a:1 b:[x y]]`. */
 export function goText(value: unknown): string {
   if (value === null || value === undefined) return "<nil>";
   if (Array.isArray(value)) return `[${value.map(goText).join(" ")}]`;
-  const number = numberOf(value);
+  const number = toGoNumber(value);
   if (number) return number.type === "float64" ? floatText(Number(number.value)) : String(number.value);
   if (!isObject(value)) return String(value);
   const members = Object.keys(value).sort();
@@ -15,11 +15,11 @@ export function goText(value: unknown): string {
 /** Formats a value in Go syntax, for %#v. */
 export function goSource(value: unknown): string {
   if (value === null || value === undefined) return "interface {}(nil)";
-  if (typeof value === "string") return quoted(value);
+  if (typeof value === "string") return quote(value);
   if (Array.isArray(value)) return `[]interface {}{${value.map(goSource).join(", ")}}`;
-  if (!isObject(value) || numberOf(value)) return goText(value);
+  if (!isObject(value) || toGoNumber(value)) return goText(value);
   const members = Object.keys(value).sort();
-  return `map[string]interface {}{${members.map((key) => `${quoted(key)}:${goSource(value[key])}`).join(", ")}}`;
+  return `map[string]interface {}{${members.map((key) => `${quote(key)}:${goSource(value[key])}`).join(", ")}}`;
 }
 
 /** The number of integer digits above which Go uses an exponent. */
@@ -41,7 +41,7 @@ export function floatText(value: number, precision?: number): string {
 export const exponentText = (power: number): string => `${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
 
 /** Quotes a string as Go's %q does. */
-export const quoted = (text: string): string =>
+export const quote = (text: string): string =>
   `"${text.replace(/["\\]/g, "\\$&").replace(/(?! )[\p{C}\p{Z}]/gu, (char) => ESCAPES[char] ?? escapedCode(char.codePointAt(0)!))}"`;
 
 /** Escapes a code point, as Go and KYAML do: \x1b, \u200b, \U000e0001. */
@@ -55,7 +55,7 @@ const UNESCAPED = Object.fromEntries(Object.entries(ESCAPES).map(([char, written
 const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-7]{3})|(.))/gsu;
 
 /** Unquotes a Go string or character literal. Returns undefined if it has an invalid escape sequence. */
-export function unquoted(text: string): string | undefined {
+export function unquote(text: string): string | undefined {
   const quote = text.charAt(0);
   const inside = text.slice(1, -1);
   if (quote === "`") return inside.replaceAll("\r", "");

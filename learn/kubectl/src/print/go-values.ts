@@ -15,23 +15,23 @@ export class GoNumber {
 }
 
 /** Returns undefined if this isn't a number. */
-export function numberOf(value: unknown): { value: number | bigint; type: NumberType } | undefined {
+export function toGoNumber(value: unknown): { value: number | bigint; type: NumberType } | undefined {
   if (value instanceof GoNumber) return value;
   if (typeof value === "bigint") return { value, type: "int64" };
   return typeof value === "number" ? { value, type: Number.isInteger(value) ? "int64" : "float64" } : undefined;
 }
 
 /** "map[string]interface {}" */
-export function typeOf(value: unknown): string {
+export function getGoType(value: unknown): string {
   if (value === null || value === undefined) return "interface {}";
   if (Array.isArray(value)) return "[]interface {}";
-  return numberOf(value)?.type ?? (isObject(value) ? "map[string]interface {}" : typeof value === "boolean" ? "bool" : "string");
+  return toGoNumber(value)?.type ?? (isObject(value) ? "map[string]interface {}" : typeof value === "boolean" ? "bool" : "string");
 }
 
 /** Go template truthiness: everything except false, 0, nil and empty values. */
 export function isTrue(value: unknown): boolean {
   if (Array.isArray(value)) return value.length > 0;
-  const number = numberOf(value);
+  const number = toGoNumber(value);
   if (number) return Number(number.value) !== 0;
   return isObject(value) ? Object.keys(value).length > 0 : Boolean(value);
 }

@@ -1,13 +1,13 @@
 /** The formats of -o that print whole objects. */
 
-import { groupOf, isObject, type KubeObject, schemaOf } from "@flotilla/api";
+import { getApiGroup, getSchemaName, isObject, type KubeObject } from "@flotilla/api";
 import { deeplySorted, inGoOrder } from "@flotilla/api/patch/go-order.ts";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
 import { afterLast } from "@flotilla/base";
 import type { Files } from "../environment.ts";
 import { CommandError } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
-import { quoted } from "./go-text.ts";
+import { quote } from "./go-text.ts";
 import { prettyJson } from "./json.ts";
 import { kyamlText } from "./kyaml.ts";
 import { GO_FORMATS, PATH_FORMATS, type Print, type TemplateFlags, templatePrinter } from "./templates.ts";
@@ -42,7 +42,7 @@ export type MemberOrder = "sorted" | "declared" | "given";
  * Returns the function that prints objects in the format that the user has chosen.
  * @throws CommandError if there is no such format
  */
-export async function printerOf(
+export async function createPrinter(
   flags: OutputFlags,
   files: Files,
   more: readonly string[] = [],
@@ -60,8 +60,8 @@ export async function printerOf(
       return (object) => kyamlText(shown(object));
     case "name":
       return (object) =>
-        itemsOf(object)
-          .map((item) => `${nameOf(item)}\n`)
+        getItems(object)
+          .map((item) => `${formatObjectName(item)}\n`)
           .join("");
   }
   const printer = await templatePrinter({ ...flags, output }, files);
@@ -71,14 +71,14 @@ export async function printerOf(
 
 export const noPrinter = (output: string, formats: readonly string[]): CommandError =>
   new CommandError(
-    `unable to match a printer suitable for the output format ${quoted(output)}, allowed formats are: ${formats.toSorted().join(",")}`,
+    `unable to match a printer suitable for the output format ${quote(output)}, allowed formats are: ${formats.toSorted().join(",")}`,
   );
 
 /** Puts the members of an object, or of all objects in a list, into the order of their declaration. */
 function asDeclared(object: object): object {
   if ("items" in object && Array.isArray(object.items)) return { ...object, items: object.items.map(asDeclared) };
   const { apiVersion = "", kind = "" } = object as KubeObject;
-  const type = findStruct(schemaOf({ group: groupOf(apiVersion), version: afterLast(apiVersion, "/"), kind }));
+  const type = findStruct(getSchemaName({ group: getApiGroup(apiVersion), version: afterLast(apiVersion, "/"), kind }));
   return type ? inGoOrder(type, object as Record<string, unknown>) : object;
 }
 
@@ -88,12 +88,12 @@ function documents(print: Print): Print {
   return (object) => (count++ === 0 ? "" : "---\n") + print(object);
 }
 
-export const itemsOf = (object: object): KubeObject[] =>
+export const getItems = (object: object): KubeObject[] =>
   "items" in object && Array.isArray(object.items) ? object.items : [object as KubeObject];
 
 /** "deployment.apps/web" */
-export function nameOf({ apiVersion = "", kind = "", metadata }: KubeObject): string {
-  const group = groupOf(apiVersion);
+export function formatObjectName({ apiVersion = "", kind = "", metadata }: KubeObject): string {
+  const group = getApiGroup(apiVersion);
   return `${kind.toLowerCase()}${group === "" ? "" : `.${group}`}/${metadata?.name || "<unknown>"}`;
 }
 

@@ -1,6 +1,6 @@
 import type { Table } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
-import { quoted } from "./go-text.ts";
+import { quote } from "./go-text.ts";
 import { compareValues, findAll, relaxedPath, relaxedTemplate } from "./json-path/index.ts";
 
 /** Sorts by the first value that the path of --sort-by finds. Objects without one come first. @throws CommandError */
@@ -12,7 +12,7 @@ export function sortObjects<T>(items: readonly T[], path: string, objectOf: (ite
 }
 
 export const fieldNotFound = (path: string): CommandError =>
-  new CommandError(`couldn't find any field with path ${quoted(relaxedPath(path))} in the list of objects`);
+  new CommandError(`couldn't find any field with path ${quote(relaxedPath(path))} in the list of objects`);
 
 const compare = (a: unknown, b: unknown): number =>
   a === undefined || b === undefined ? Number(a !== undefined) - Number(b !== undefined) : compareValues(a, b);

@@ -71,4 +71,4 @@ const lineOf = (cells: readonly string[], widths: readonly number[]): string =>
 const lengthOf = (text: string): number => (/[\ud800-\udbff]/.test(text) ? [...text].length : text.length);
 
 /** Aligns a standalone text, such as a description. */
-export const aligned = (text: string, layout: Layout = DESCRIPTION): string => new TabWriter(layout).align(text);
+export const alignColumns = (text: string, layout: Layout = DESCRIPTION): string => new TabWriter(layout).align(text);

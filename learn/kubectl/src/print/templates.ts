@@ -2,7 +2,7 @@
 import type { Files } from "../environment.ts";
 import { CommandError, PartlyPrintedError } from "../errors.ts";
 import { executeGoTemplate, parseGoTemplate } from "./go-template/index.ts";
-import { goSource, goText, quoted } from "./go-text.ts";
+import { goSource, goText, quote } from "./go-text.ts";
 import { compactJson } from "./json.ts";
 import { parseTemplate, printAsJson, printTemplate } from "./json-path/index.ts";
 
@@ -54,7 +54,7 @@ function pathPrinter(format: string, template: string, strict: boolean): Print {
     } catch (error) {
       const reason = `Error executing template: ${(error as Error).message}. Printing more information for debugging the template:`;
       const details = `\ttemplate was:\n\t\t${template}\n\tobject given to jsonpath engine was:\n\t\t${goSource(object)}\n\n`;
-      throw new CommandError(`error executing jsonpath ${quoted(template)}: ${reason}\n${details}\n`, 1, { cause: error });
+      throw new CommandError(`error executing jsonpath ${quote(template)}: ${reason}\n${details}\n`, 1, { cause: error });
     }
   };
 }
@@ -66,7 +66,7 @@ function goPrinter(text: string, strict: boolean): Print {
     if (failure === undefined) return done;
     const reason = `Error executing template: ${failure}. Printing more information for debugging the template:`;
     const details = `\ttemplate was:\n\t\t${text}\n\traw data was:\n\t\t${compactJson(object)}\n\tobject given to template engine was:\n\t\t${goText(object)}`;
-    throw new PartlyPrintedError(`error executing template ${quoted(text)}: ${failure}`, `${done}${reason}\n${details}\n\n`);
+    throw new PartlyPrintedError(`error executing template ${quote(text)}: ${failure}`, `${done}${reason}\n${details}\n\n`);
   };
 }
 

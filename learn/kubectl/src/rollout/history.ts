@@ -9,7 +9,7 @@ import {
 } from "@flotilla/api";
 import type { Reader } from "../describe/describer.ts";
 import type { ResourceInfo } from "../objects/found.ts";
-import { replicaSetsOf, revisionOf, sameTemplate } from "../objects/replica-sets.ts";
+import { findReplicaSets, getRevision, sameTemplate } from "../objects/replica-sets.ts";
 import { selectorText } from "../objects/selector-text.ts";
 import { checkKind } from "./kinds.ts";
 
@@ -26,7 +26,7 @@ export interface Revision {
 }
 
 /** Returns all revisions that still exist, oldest first. @throws CommandError if this kind has none */
-export async function revisionsOf(read: Reader, found: ResourceInfo): Promise<Revision[]> {
+export async function listRevisions(read: Reader, found: ResourceInfo): Promise<Revision[]> {
   const { object, kind } = found;
   checkKind(found, (name) => `no history viewer has been implemented for ${JSON.stringify(name)}`);
   const revisions =
@@ -35,13 +35,13 @@ export async function revisionsOf(read: Reader, found: ResourceInfo): Promise<Re
 }
 
 async function ofDeployment(read: Reader, deployment: Deployment): Promise<Revision[]> {
-  const { old, newest } = await replicaSetsOf(read, deployment);
+  const { old, newest } = await findReplicaSets(read, deployment);
   return [...old, ...(newest ? [newest] : [])].map((set) => {
     const cause = set.metadata.annotations?.[CHANGE_CAUSE];
     const template = set.spec.template!;
     const annotations = { ...template.metadata?.annotations, ...(cause ? { [CHANGE_CAUSE]: cause } : {}) };
     return {
-      number: revisionOf(set),
+      number: getRevision(set),
       cause,
       template: { ...template, metadata: { ...template.metadata, annotations } },
       current: sameTemplate(template, deployment.spec?.template),

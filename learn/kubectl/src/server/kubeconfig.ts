@@ -32,7 +32,7 @@ export async function readKubeconfig({ files }: Environment, path: string): Prom
 export const writeKubeconfig = ({ files }: Environment, path: string, config: Kubeconfig): Promise<void> =>
   files.write(path, yamlText(config));
 
-export function entryOf<K extends string>(list: Named<K>[] | null | undefined, key: K, name: string): Entry | undefined {
+export function getEntry<K extends string>(list: Named<K>[] | null | undefined, key: K, name: string): Entry | undefined {
   const found = list?.find((each) => each.name === name);
   return found && (found[key] ?? {});
 }
@@ -63,10 +63,10 @@ const DEFAULT_SERVER = "http://localhost:8080";
 /** Finds the cluster, the user and the namespace for a command. @throws CommandError if the context doesn't exist */
 export function resolveContext(config: Kubeconfig, flags: Overrides): ResolvedContext {
   const name = flags.context || config["current-context"] || "";
-  const context = entryOf(config.contexts, "context", name);
+  const context = getEntry(config.contexts, "context", name);
   if (!context && flags.context !== "") throw new CommandError(`context ${JSON.stringify(name)} does not exist`);
-  const cluster = entryOf(config.clusters, "cluster", flags.cluster || String(context?.["cluster"] ?? "")) ?? {};
-  const user = entryOf(config.users, "user", flags.user || String(context?.["user"] ?? "")) ?? {};
+  const cluster = getEntry(config.clusters, "cluster", flags.cluster || String(context?.["cluster"] ?? "")) ?? {};
+  const user = getEntry(config.users, "user", flags.user || String(context?.["user"] ?? "")) ?? {};
   return {
     server: flags.server || String(cluster["server"] ?? DEFAULT_SERVER),
     cluster: withOverrides(cluster, flags, ["certificate-authority", "tls-server-name", "insecure-skip-tls-verify"]),

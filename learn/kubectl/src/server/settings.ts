@@ -1,5 +1,5 @@
 import { CommandError } from "../errors.ts";
-import { durationOf } from "../flags/flag.ts";
+import { parseDurationFlag } from "../flags/flag.ts";
 import type { ResolvedContext } from "./kubeconfig.ts";
 
 export interface Identity {
@@ -13,7 +13,7 @@ export interface Identity {
 export type Headers = Record<string, string | string[]>;
 
 /** Returns the authentication and impersonation headers. */
-export function headersOf({ user }: Pick<ResolvedContext, "user">, flags: Identity): Headers {
+export function buildHeaders({ user }: Pick<ResolvedContext, "user">, flags: Identity): Headers {
   const headers: Headers = { "user-agent": "kubectl/v1.36" };
   if (user["token"]) headers["authorization"] = `Bearer ${user["token"]}`;
   if (flags.as !== "") headers["impersonate-user"] = flags.as;
@@ -28,9 +28,9 @@ export function headersOf({ user }: Pick<ResolvedContext, "user">, flags: Identi
 }
 
 /** @throws CommandError with client-go's message */
-export function timeoutOf(text: string): number {
+export function parseTimeout(text: string): number {
   try {
-    return /^\d+$/.test(text) ? Number(text) * 1000 : durationOf(text);
+    return /^\d+$/.test(text) ? Number(text) * 1000 : parseDurationFlag(text);
   } catch (cause) {
     throw new CommandError(
       "Invalid timeout value. Timeout must be a single integer in seconds, or an integer followed by a corresponding time unit (e.g. 1s | 2m | 3h)",

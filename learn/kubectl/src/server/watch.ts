@@ -28,7 +28,7 @@ export async function* watch<T = any>(
     query: { ...selection, ...query, watch: true },
     ...options,
   });
-  for await (const line of linesOf(body)) {
+  for await (const line of splitLines(body)) {
     const event = readJson<WatchEvent<T>>(line);
     if (event.type === "ERROR") throw new ApiError(event.object as Status);
     yield event;
@@ -36,7 +36,7 @@ export async function* watch<T = any>(
 }
 
 /** Splits a stream into lines. */
-export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+export async function* splitLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = "";
   for await (const chunk of chunks) {

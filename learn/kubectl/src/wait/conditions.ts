@@ -7,7 +7,7 @@ import { findAll, parseTemplate, relaxedPath } from "../print/json-path/index.ts
 export type Test = (object: KubeObject) => boolean;
 
 /** Parses the value of `kubectl wait --for`, except for create and delete. @throws CommandError */
-export function testOf(text: string): Test {
+export function parseWaitCondition(text: string): Test {
   if (text.startsWith("condition=")) return conditionTest(text.slice("condition=".length));
   if (text.startsWith("jsonpath=")) return pathTest(text.slice("jsonpath=".length));
   throw new CommandError(`unrecognized condition: ${JSON.stringify(text)}`);

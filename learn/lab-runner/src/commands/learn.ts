@@ -1,11 +1,11 @@
 import { sleep } from "@flotilla/base";
-import { correctAnswerOf, isCorrect, nextLab, type Question, type Run, replay } from "@flotilla/labs";
+import { getCorrectAnswer, isCorrect, nextLab, type Question, type Run, replay } from "@flotilla/labs";
 import { HostLoad, type LoadSummary } from "@flotilla/process";
 import { LabError } from "../errors.ts";
 import type { HostLabEnvironment } from "../host/host-environment.ts";
 import type { FoundLab } from "../lab/catalog.ts";
-import { currentOf, journalAt } from "../lab/prepare.ts";
-import { progressOf } from "../lab/progress.ts";
+import { getCurrentLab, journalAt } from "../lab/prepare.ts";
+import { getProgress } from "../lab/progress.ts";
 import type { Journal } from "../record/journal.ts";
 import { ProgressTracker } from "../run/progress-tracker.ts";
 import { watch } from "../run/watch.ts";
@@ -18,7 +18,7 @@ const OBSERVE_MS = 1_500;
 const COMMAND_TIMEOUT_MS = 20_000;
 
 function open(labEnv: HostLabEnvironment): { found: FoundLab; journal: Journal } {
-  const { dir, journal, preparing } = currentOf(labEnv);
+  const { dir, journal, preparing } = getCurrentLab(labEnv);
   if (labEnv.isAlive(preparing)) throw new LabError((messages) => messages.stillPreparing);
   if (preparing) throw new LabError((messages) => messages.subPathError);
   return { found: labEnv.load(dir), journal: journalAt(labEnv, journal) };
@@ -90,7 +90,7 @@ async function waitForCorrectAnswers(
   journal: Journal,
   questions: readonly Question[],
 ): Promise<Run> {
-  const isKnown = (run: Run) => questions.every((question) => correctAnswerOf(question, run) !== undefined);
+  const isKnown = (run: Run) => questions.every((question) => getCorrectAnswer(question, run) !== undefined);
   // Another watcher may have completed the step already, so the journal is always read.
   const tracker = new ProgressTracker(labEnv, lab, journal, false);
   try {
@@ -104,7 +104,7 @@ async function waitForCorrectAnswers(
 function printProgress(labEnv: HostLabEnvironment, screen: Screen, found: FoundLab, before: Run, run: Run): void {
   for (let step = before.step; step < run.step; step++) screen.done(found, step, run);
   if (run.step < found.lab.spec.steps.length) screen.step(found, run);
-  else screen.finished(run, nextLab(progressOf(labEnv), found.lab.name));
+  else screen.finished(run, nextLab(getProgress(labEnv), found.lab.name));
 }
 
 /** Answers questions of the current step: `flotilla lab answer leader=cp2 seconds=1`. */
@@ -131,7 +131,7 @@ export const answer: Command = async ({ labEnv, screen }) => {
     journal,
     submitted.map(({ question }) => question),
   );
-  const graded = submitted.map(({ question, value }) => ({ question, value, actual: correctAnswerOf(question, later) }));
+  const graded = submitted.map(({ question, value }) => ({ question, value, actual: getCorrectAnswer(question, later) }));
   const wrong = graded.filter(({ question, value, actual }) => actual !== undefined && !isCorrect(value, actual, question));
   const isGraded = graded.every(({ actual }) => actual !== undefined);
   screen.printMarkdown(wrong.length > 0 ? screen.messages.wrong : isGraded ? screen.messages.right : screen.messages.ungraded);

@@ -1,14 +1,14 @@
 import { table } from "@flotilla/base";
 import { nextLab, replay } from "@flotilla/labs";
 import { findLab } from "../host/lab-dirs.ts";
-import { currentOf, namespaceOf, setUpLab, tearDownLab } from "../lab/prepare.ts";
-import { progressOf } from "../lab/progress.ts";
+import { getCurrentLab, getNamespace, setUpLab, tearDownLab } from "../lab/prepare.ts";
+import { getProgress } from "../lab/progress.ts";
 import { watch } from "../run/watch.ts";
 import type { Command, CommandDeps } from "./command.ts";
 
 /** Lists all labs in the suggested order, with the learner's progress. */
 export const ls: Command = async ({ labEnv, screen }) => {
-  const rows = progressOf(labEnv);
+  const rows = getProgress(labEnv);
   if (labEnv.config.json) {
     screen.raw(`${JSON.stringify(rows, null, 2)}\n`);
     return 0;
@@ -36,7 +36,7 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
   const journal = await setUpLab(labEnv, found, labEnv.archive, screen.raw.bind(screen));
   const run = replay(found.lab, journal.read());
   screen.intro(found, run);
-  screen.printMarkdown(screen.messages.namespace(namespaceOf(found.lab.name)));
+  screen.printMarkdown(screen.messages.namespace(getNamespace(found.lab.name)));
   if (!labEnv.config.terminal) {
     screen.step(found, run);
     return 0;
@@ -50,7 +50,7 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
 export const start: Command = (deps) => runLab(deps, findLab(deps.labEnv.config.labs, deps.labEnv.config.args[0]!));
 
 /** Restarts the current lab. */
-export const reset: Command = (deps) => runLab(deps, currentOf(deps.labEnv).dir);
+export const reset: Command = (deps) => runLab(deps, getCurrentLab(deps.labEnv).dir);
 
 export const stop: Command = async ({ labEnv, screen }) => {
   screen.printMarkdown((await tearDownLab(labEnv)) ? screen.messages.stopped : screen.messages.nothingToStop);

@@ -3,14 +3,14 @@ import { resolve } from "node:path";
 import { table } from "@flotilla/base";
 import { writeOutputFile } from "@flotilla/process/output-file.ts";
 import { LabError } from "../errors.ts";
-import { allLabs, resultsOf } from "../lab/progress.ts";
+import { allLabs, buildResultsFile } from "../lab/progress.ts";
 import { verifyDrills } from "../record/drill-results.ts";
 import { type Results, verifyResults } from "../record/results.ts";
 import type { Command } from "./command.ts";
 
 /** Writes the best run of each lab, and all drills, into a file that a teacher can check. */
 export const results: Command = async ({ labEnv, screen }) => {
-  const found = resultsOf(labEnv);
+  const found = buildResultsFile(labEnv);
   if (!found) throw new LabError(screen.messages.noResults(labEnv.student));
   const path = resolve(labEnv.config.file || found.name);
   writeOutputFile(path, found.text, /^\{\s*"kind": "LabResults"/);

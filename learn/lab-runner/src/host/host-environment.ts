@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import { activeFileOf } from "@flotilla/drills/lock.ts";
+import { getActiveFile } from "@flotilla/drills/lock.ts";
 import type { LabSpec, Language } from "@flotilla/labs";
 import { HostLoad, hostCpus } from "@flotilla/process";
 import { waitForLock } from "@flotilla/process/file-lock.ts";
@@ -104,7 +104,7 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig> imp
   }
 
   hasDrill(): boolean {
-    return existsSync(activeFileOf(this.config.stateDir));
+    return existsSync(getActiveFile(this.config.stateDir));
   }
 
   activeLab(): ActiveLab | undefined {

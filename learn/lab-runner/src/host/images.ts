@@ -8,7 +8,7 @@ import { LabError } from "../errors.ts";
 import type { Control } from "../lab/control.ts";
 import { mustRun, type Scripts } from "../lab/scripts.ts";
 import { writeEtcdFiles } from "./etcd-image.ts";
-import { digestOf, writeScriptImage } from "./script-image.ts";
+import { computeDigest, writeScriptImage } from "./script-image.ts";
 
 const LABEL = "flotilla.lab";
 const ETCD_IMAGE = "lab/etcd:v1";
@@ -49,7 +49,7 @@ async function dockerImages(env: Record<string, string>): Promise<string[]> {
     });
     return stdout.trim().split("\n");
   };
-  const upToDate = SCRIPT_IMAGES.map((image) => list("--filter", `label=${LABEL}=${digestOf(image)}`));
+  const upToDate = SCRIPT_IMAGES.map((image) => list("--filter", `label=${LABEL}=${computeDigest(image)}`));
   const [all, ...scriptImages] = await Promise.all([list(), ...upToDate]);
   return [...scriptImages.flat(), ...all.filter((name) => !name.startsWith("lab/"))];
 }
@@ -81,7 +81,12 @@ async function buildScriptImage(image: ScriptImage, runtime: string, deps: Image
   for (const VERSION of image.tags) {
     const name = `lab/${image.name}:${VERSION}`;
     if (runtime === "docker") {
-      const changes = [`CMD ${JSON.stringify(image.cmd)}`, "ENV PATH=/bin", `ENV VERSION=${VERSION}`, `LABEL ${LABEL}=${digestOf(image)}`]
+      const changes = [
+        `CMD ${JSON.stringify(image.cmd)}`,
+        "ENV PATH=/bin",
+        `ENV VERSION=${VERSION}`,
+        `LABEL ${LABEL}=${computeDigest(image)}`,
+      ]
         .map((change) => `--change '${change}'`)
         .join(" ");
       await mustRun(

@@ -5,7 +5,7 @@ import { digest } from "../record/signature.ts";
 import { writeRootfs } from "./rootfs.ts";
 
 /** Changes with the image's contents, so that images of older versions are replaced. */
-export const digestOf = ({ files }: ScriptImage): string => digest(JSON.stringify(files));
+export const computeDigest = ({ files }: ScriptImage): string => digest(JSON.stringify(files));
 
 /** Writes an image's rootfs: busybox and the image's own files. @throws LabError */
 export async function writeScriptImage(root: string, { files, directories }: ScriptImage, path: string): Promise<void> {

@@ -18,10 +18,10 @@ export const SIMULATED = "simulated";
 /** Marks the namespaces that labs have created. No others are deleted. */
 const MANAGED_BY = { label: "app.kubernetes.io/managed-by", value: "flotilla-lab" };
 
-export const namespaceOf = (lab: string): string => `lab-${lab}`;
+export const getNamespace = (lab: string): string => `lab-${lab}`;
 
 /** @throws LabError if no lab is in progress */
-export function currentOf(labEnv: LabEnvironment): ActiveLab {
+export function getCurrentLab(labEnv: LabEnvironment): ActiveLab {
   const current = labEnv.activeLab();
   if (!current) throw new LabError((messages) => messages.noneRunning);
   return current;
@@ -45,7 +45,7 @@ async function prepare(labEnv: LabEnvironment, found: FoundLab, archive: Archive
   await tearDownCurrent(labEnv, true);
   const { config, failoverShortcuts } = await control.status();
   const flagsBefore = config?.flags ?? [];
-  const namespace = namespaceOf(name);
+  const namespace = getNamespace(name);
   if ((await removeNamespace(labEnv, namespace, true)) === "foreign") throw new LabError((messages) => messages.namespaceTaken(namespace));
   const values = valuesFor(name, spec, student);
   const scripts = labEnv.scripts(namespace, values);
@@ -73,7 +73,7 @@ async function tearDownCurrent(labEnv: LabEnvironment, wait: boolean): Promise<b
   await restore(labEnv.control, labEnv.deps.clock);
   const { lab } = labEnv.load(current.dir);
   const { values } = replay(lab, journalAt(labEnv, current.journal).read());
-  const namespace = namespaceOf(lab.name);
+  const namespace = getNamespace(lab.name);
   await mustRun("cleaning up the lab", lab.spec.cleanUp, labEnv.scripts(namespace, values));
   await restoreFlags(labEnv.control, current.flagsBefore);
   await removeNamespace(labEnv, namespace, wait);

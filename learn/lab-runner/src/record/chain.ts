@@ -15,7 +15,7 @@ const next = (before: string, line: string): string => digest(`${before}\n${line
 const signedText = (after: string, entry: unknown): string => `${after}\n${JSON.stringify(entry)}`;
 
 /** Returns the digest after all these lines. */
-export const digestOf = (lines: readonly string[]): string => lines.reduce(next, START);
+export const computeDigest = (lines: readonly string[]): string => lines.reduce(next, START);
 
 export function writeLine(entry: unknown, after: string, key: Signer): string {
   const line: Line = { after, entry, signature: key.sign(signedText(after, entry)) };

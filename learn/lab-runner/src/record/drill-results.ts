@@ -1,4 +1,4 @@
-import { type Attempt, type DrillEntry, elapsedOf, type Outcome, pointsOf, replayDrill } from "@flotilla/drills";
+import { type Attempt, computeElapsed, computePoints, type DrillEntry, type Outcome, replayDrill } from "@flotilla/drills";
 import { entryIn, isIntact } from "./chain.ts";
 import { isInOrder, type Report, type Results, withCopiesMarked } from "./results.ts";
 
@@ -36,10 +36,10 @@ function reportOf(student: string, key: string, lines: readonly string[]): Omit<
     seed: started.seed,
     ...(started.exam && { exam: started.exam }),
     ...(progress.state === "finished"
-      ? { outcome: progress.outcome, points: pointsOf(attempt) }
+      ? { outcome: progress.outcome, points: computePoints(attempt) }
       : { outcome: "unfinished" as const, points: 0 }),
     hints: hinted.length,
-    minutes: Math.round(elapsedOf(attempt, entries.at(-1)?.atMs ?? started.atMs) / 6000) / 10,
+    minutes: Math.round(computeElapsed(attempt, entries.at(-1)?.atMs ?? started.atMs) / 6000) / 10,
   };
   if (started.student !== student) return { ...report, problem: "copied" };
   return isInOrder(entries) ? report : { ...report, problem: "impossible-times" };

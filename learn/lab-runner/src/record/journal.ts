@@ -1,6 +1,6 @@
 import type { Entry } from "@flotilla/labs";
 import type { Archive } from "./archive.ts";
-import { digestOf, entryIn, writeLine } from "./chain.ts";
+import { computeDigest, entryIn, writeLine } from "./chain.ts";
 import type { Signer } from "./signature.ts";
 
 /** The journal of one run. Several processes append to it: the watcher, and the commands that record answers and hints. */
@@ -31,7 +31,7 @@ export class Journal<E = Entry> {
   append(entries: readonly E[]): void {
     for (const entry of entries) {
       this.read();
-      this.archive.append(this.path, `${writeLine(entry, digestOf(this.lines), this.key)}\n`);
+      this.archive.append(this.path, `${writeLine(entry, computeDigest(this.lines), this.key)}\n`);
     }
   }
 }

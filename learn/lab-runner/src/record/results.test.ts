@@ -7,7 +7,7 @@ import { type Entry, readLab, valuesFor } from "@flotilla/labs";
 import { fileArchive } from "../host/file-archive.ts";
 import { SigningKey } from "../host/signing-key.ts";
 import { Journal } from "./journal.ts";
-import { journalsOf, type Results, verifyResults } from "./results.ts";
+import { listJournals, type Results, verifyResults } from "./results.ts";
 
 const LAB = readLab(
   `
@@ -42,7 +42,7 @@ function resultsOf(student: string, values = valuesFor(LAB.name, LAB.spec, stude
   ];
   const archive = fileArchive(home);
   new Journal(archive, archive.pathFor(`heal-${runs}`), key).append(entries);
-  return { kind: "LabResults", student, key: key.public, runs: journalsOf(archive, student).slice(-1) };
+  return { kind: "LabResults", student, key: key.public, runs: listJournals(archive, student).slice(-1) };
 }
 const problems = (...files: Results[]) => verifyResults(files, LABS).map(({ problem }) => problem);
 
@@ -82,6 +82,6 @@ test("two processes may append concurrently", () => {
   a.append([{ atMs: 0, type: "started", run: "x", lab: LAB.name, student: "s", values: valuesFor(LAB.name, LAB.spec, "s") }]);
   b.append([{ atMs: 1, type: "hinted", step: "predict" }]);
   a.append([{ atMs: 2, type: "hinted", step: "predict" }]);
-  const [lines] = journalsOf(archive, "s");
+  const [lines] = listJournals(archive, "s");
   assert.deepEqual(problems({ kind: "LabResults", student: "s", key: key.public, runs: [lines!] }), [undefined]);
 });

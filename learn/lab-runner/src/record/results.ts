@@ -1,4 +1,4 @@
-import { type Entry, type Lab, minutesOf, type Run, replay, valuesFor, verdictsOf } from "@flotilla/labs";
+import { type Entry, getMinutes, gradePredictions, type Lab, type Run, replay, valuesFor } from "@flotilla/labs";
 import type { Archive } from "./archive.ts";
 import { entryIn, isIntact } from "./chain.ts";
 
@@ -28,7 +28,7 @@ export interface Report {
 }
 
 /** Returns the lines of a student's journals, oldest first. @param start the type of the first entry, which tells labs from drills */
-export const journalsOf = (archive: Archive, student: string, start: "started" | "drill-started" = "started"): string[][] =>
+export const listJournals = (archive: Archive, student: string, start: "started" | "drill-started" = "started"): string[][] =>
   archive
     .list()
     .map((path) => archive.read(path).trim().split("\n"))
@@ -79,13 +79,13 @@ function reportOf(student: string, key: string, lines: readonly string[], labs: 
 }
 
 function statistics(lab: Lab, run: Run): Pick<Report, "steps" | "predictions" | "hints" | "minutes"> {
-  const verdicts = verdictsOf(lab, run);
+  const verdicts = gradePredictions(lab, run);
   const predictionCount = lab.spec.steps.flatMap(({ predict }) => predict).length;
   return {
     steps: `${run.step}/${lab.spec.steps.length}`,
     predictions: predictionCount === 0 ? "-" : `${verdicts.filter(({ right }) => right).length}/${predictionCount}`,
     hints: [...run.hints.values()].reduce((sum, count) => sum + count, 0),
-    minutes: minutesOf(run),
+    minutes: getMinutes(run),
   };
 }
 

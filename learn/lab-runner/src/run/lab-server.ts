@@ -1,5 +1,6 @@
 import { type Clock, Mutex, sleep } from "@flotilla/base";
 import {
+  buildLabView,
   type Classroom,
   type ClassroomUpdate,
   type Entry,
@@ -9,13 +10,12 @@ import {
   type Language,
   type Run,
   replay,
-  viewOf,
 } from "@flotilla/labs";
 import { LabError } from "../errors.ts";
 import { type FoundLab, findLabDir } from "../lab/catalog.ts";
 import type { ActiveLab, LabEnvironment } from "../lab/environment.ts";
-import { currentOf, journalAt, setUpLab, tearDownLab } from "../lab/prepare.ts";
-import { progressOf, resultsOf } from "../lab/progress.ts";
+import { getCurrentLab, journalAt, setUpLab, tearDownLab } from "../lab/prepare.ts";
+import { buildResultsFile, getProgress } from "../lab/progress.ts";
 import type { Journal } from "../record/journal.ts";
 import { MESSAGES } from "../words/messages.ts";
 import { ProgressTracker } from "./progress-tracker.ts";
@@ -51,7 +51,7 @@ export class LabServer {
 
   /** Runs until the signal aborts, then waits for pending cluster changes. */
   async run(signal: AbortSignal): Promise<void> {
-    this.labs = progressOf(this.labEnv);
+    this.labs = getProgress(this.labEnv);
     this.load = this.labEnv.watchLoad();
     while (!signal.aborted) {
       const current = this.labEnv.activeLab();
@@ -69,7 +69,7 @@ export class LabServer {
 
   private changeTo(current: ActiveLab | undefined): void {
     this.open = current && { found: this.labEnv.load(current.dir), journal: journalAt(this.labEnv, current.journal) };
-    this.labs = progressOf(this.labEnv);
+    this.labs = getProgress(this.labEnv);
   }
 
   /** Tracks progress until the lab is complete or stopped. */
@@ -112,16 +112,16 @@ export class LabServer {
       case "start":
         return this.change("preparing", command.action, command.lab, () => this.begin(this.find(command.lab)));
       case "reset":
-        return this.change("preparing", command.action, "", () => this.begin(currentOf(this.labEnv).dir));
+        return this.change("preparing", command.action, "", () => this.begin(getCurrentLab(this.labEnv).dir));
       case "stop":
         return this.change("ending", command.action, "", async () => void (await tearDownLab(this.labEnv)));
       case "student":
         this.labEnv.rememberStudent(command.name);
-        this.labs = progressOf(this.labEnv);
+        this.labs = getProgress(this.labEnv);
         return;
       case "results": {
         const { student, language } = this.labEnv;
-        const results = resultsOf(this.labEnv);
+        const results = buildResultsFile(this.labEnv);
         return this.notify(results ? { results } : { problem: MESSAGES[language].noResults(student) });
       }
       case "answer":
@@ -178,6 +178,7 @@ const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab
 /** Cached: this is called after every check, and the journal changes much less often. */
 function cachedView(open: OpenLab, language: Language): LabView {
   const entries = open.journal.read();
-  if (open.cached?.entries !== entries) open.cached = { entries, lab: viewOf(open.found.lab, open.found.guide, runOf(open), language) };
+  if (open.cached?.entries !== entries)
+    open.cached = { entries, lab: buildLabView(open.found.lab, open.found.guide, runOf(open), language) };
   return open.cached.lab;
 }

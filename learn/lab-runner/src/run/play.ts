@@ -1,8 +1,8 @@
 import { allCaptures, type Clock, sleep } from "@flotilla/base";
-import { choicesOf, correctAnswerOf, fill, isCorrect, type Lab, type Run, replay, verdictsOf } from "@flotilla/labs";
+import { fill, getCorrectAnswer, gradePredictions, isCorrect, type Lab, parseChoices, type Run, replay } from "@flotilla/labs";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { LabEnvironment } from "../lab/environment.ts";
-import { namespaceOf, setUpLab, tearDownLab } from "../lab/prepare.ts";
+import { getNamespace, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
 import { POLL_INTERVAL_MS, ProgressTracker } from "./progress-tracker.ts";
@@ -43,7 +43,7 @@ async function runSteps(
 ): Promise<string | undefined> {
   const { clock } = labEnv.deps;
   const tracker = new ProgressTracker(labEnv, lab, journal);
-  const scripts = labEnv.scripts(namespaceOf(lab.name), tracker.run.values);
+  const scripts = labEnv.scripts(getNamespace(lab.name), tracker.run.values);
   try {
     for (const [i, { name, solution, record }] of lab.spec.steps.entries()) {
       const isDone = (run: Run) => run.step > i;
@@ -88,7 +88,7 @@ const answersIn = (output: string): [string, string][] =>
 
 /** Finds predictions that can't be evaluated, and in both translations, unknown placeholders and choices without one right answer. */
 function findTextErrors(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run): string | undefined {
-  const graded = verdictsOf(lab, run).map(({ question }) => question.name);
+  const graded = gradePredictions(lab, run).map(({ question }) => question.name);
   const ungraded = lab.spec.steps.flatMap(({ predict }) => predict).find(({ name }) => !graded.includes(name));
   if (ungraded) return `the run doesn't show the truth for the prediction "${ungraded.name}"`;
   for (const language of ["en", "es"] as const) {
@@ -99,8 +99,10 @@ function findTextErrors(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run
       .find((name) => !(name in run.values) && !(name in run.recorded));
     if (unknown) return `${language}.md names {{${unknown}}}, which is neither a value nor recorded`;
     for (const question of lab.spec.steps.flatMap(({ predict, ask }) => [...predict, ...ask])) {
-      const { choices } = choicesOf(fill(guide.sections.flatMap(({ questions }) => questions[question.name] ?? []).join(), run, language));
-      const right = choices.filter((choice) => isCorrect(choice, correctAnswerOf(question, run), question));
+      const { choices } = parseChoices(
+        fill(guide.sections.flatMap(({ questions }) => questions[question.name] ?? []).join(), run, language),
+      );
+      const right = choices.filter((choice) => isCorrect(choice, getCorrectAnswer(question, run), question));
       if (choices.length > 0 && right.length !== 1)
         return `${language}.md: ${right.length} choices of "${question.name}" are right, instead of one`;
     }

@@ -1,7 +1,7 @@
 import { sleep } from "@flotilla/base";
 import { advance, type Lab, type Missing, missingIn, type Run, replay } from "@flotilla/labs";
 import type { LabEnvironment } from "../lab/environment.ts";
-import { namespaceOf } from "../lab/prepare.ts";
+import { getNamespace } from "../lab/prepare.ts";
 import { LabWatcher } from "../observe/lab-watcher.ts";
 import type { Journal } from "../record/journal.ts";
 
@@ -63,7 +63,7 @@ export class ProgressTracker {
   }
 
   private observe({ values }: Run): LabWatcher {
-    const namespace = namespaceOf(this.lab.name);
+    const namespace = getNamespace(this.lab.name);
     const scripts = this.labEnv.scripts(namespace, values);
     const { api, control, deps, httpGet } = this.labEnv;
     return new LabWatcher({ ...deps, api, control, httpGet, scripts, namespace, values }, this.lab, () => this.wake.abort());

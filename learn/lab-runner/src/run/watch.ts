@@ -4,7 +4,7 @@ import { type Lab, nextLab, type Run } from "@flotilla/labs";
 import { HostLoad } from "@flotilla/process";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { LabEnvironment } from "../lab/environment.ts";
-import { progressOf } from "../lab/progress.ts";
+import { getProgress } from "../lab/progress.ts";
 import type { Journal } from "../record/journal.ts";
 import type { Screen } from "../screen/screen.ts";
 import { ProgressTracker } from "./progress-tracker.ts";
@@ -50,7 +50,7 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
       load = new HostLoad(labEnv.deps.clock);
     }
     if (run.step === last) {
-      screen.finished(run, nextLab(progressOf(labEnv), lab.name));
+      screen.finished(run, nextLab(getProgress(labEnv), lab.name));
       return true;
     }
     if (before?.step !== run.step) {

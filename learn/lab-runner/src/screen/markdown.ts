@@ -13,7 +13,7 @@ export interface Style {
 }
 
 /** Formats the Markdown of lab texts for a terminal: code, bold text, links, lists and paragraphs. */
-export function formatted(markdown: string, { colors, program }: Style): string {
+export function formatMarkdown(markdown: string, { colors, program }: Style): string {
   const substituted = markdown.replaceAll(/(^|`|: |\$\(|; do )flotilla (?=[a-z])/gm, (_, before: string) => `${before}${program} `);
   return readMarkdown(substituted)
     .map((block) => blockText(block, colors))

@@ -1,12 +1,12 @@
 import {
-  choicesOf,
   fill,
+  formatIntro,
   formatValue,
-  introOf,
+  getMinutes,
   type Lab,
   type LabRow,
   type Language,
-  minutesOf,
+  parseChoices,
   type Run,
   type Section,
   verdictsOfStep,
@@ -14,7 +14,7 @@ import {
 import type { LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { MESSAGES } from "../words/messages.ts";
-import { formatted, type Style } from "./markdown.ts";
+import { formatMarkdown, type Style } from "./markdown.ts";
 
 const DEFAULT_CLUSTER = "flotilla";
 
@@ -37,7 +37,7 @@ export class Screen {
 
   /** Prints one or more paragraphs of Markdown. */
   printMarkdown(markdown: string, style = this.style): void {
-    this.print(`${formatted(markdown, style)}\n\n`);
+    this.print(`${formatMarkdown(markdown, style)}\n\n`);
   }
 
   /** Prints a text of a lab. */
@@ -52,7 +52,7 @@ export class Screen {
   intro({ lab, guide, number }: FoundLab, run: Run): void {
     this.printMarkdown(`**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.messages.minutes(lab.spec.minutes)})`);
     if (guide.summary) this.printMarkdown(guide.summary);
-    this.printLabText(lab, introOf(lab, guide, run, this.language));
+    this.printLabText(lab, formatIntro(lab, guide, run, this.language));
   }
 
   step({ lab, guide }: FoundLab, run: Run): void {
@@ -75,7 +75,7 @@ export class Screen {
   }
 
   finished(run: Run, next: LabRow | undefined): void {
-    this.printMarkdown(`**${this.messages.finished(formatValue(minutesOf(run), this.language))}**`);
+    this.printMarkdown(`**${this.messages.finished(formatValue(getMinutes(run), this.language))}**`);
     if (next) this.suggest(next);
   }
 
@@ -97,7 +97,7 @@ export class Screen {
   }
 
   private questionText(sections: readonly Section[], name: string, run: Run): string {
-    return choicesOf(this.filled(sections.map(({ questions }) => questions[name]).find((text) => text !== undefined) ?? name, run)).text;
+    return parseChoices(this.filled(sections.map(({ questions }) => questions[name]).find((text) => text !== undefined) ?? name, run)).text;
   }
 
   private filled = (text: string, run: Run): string => fill(text, run, this.language);

@@ -17,16 +17,16 @@ const ACCOUNT_GROUPS = "system:serviceaccounts,system:serviceaccounts:kube-syste
 const nodeUser = (node: string) => `system:node:${node}`;
 
 /** Returns the text of --token-auth-file. */
-export const tokensOf = (nodes: readonly string[]): string =>
+export const formatTokens = (nodes: readonly string[]): string =>
   [
     ...Object.entries(USERS),
     ...ACCOUNTS.map((account) => [accountUser(account), ACCOUNT_GROUPS] as const),
     ...nodes.map((node) => [nodeUser(node), "system:nodes"] as const),
   ]
-    .map(([name, groups]) => `${tokenOf(name)},${name},${name},"${groups}"`)
+    .map(([name, groups]) => `${getToken(name)},${name},${name},"${groups}"`)
     .join("\n");
 
-export const tokenOf = (user: string) => user.replaceAll(":", "-");
+export const getToken = (user: string) => user.replaceAll(":", "-");
 
 export interface Access {
   readonly user: string;
@@ -80,7 +80,7 @@ const configOf = (user: string, servers: readonly string[]): ClientConfig => ({
   server: "http://in-memory",
   grpcServers: servers.map((url) => new URL(url).host),
   tls: {},
-  credentials: { kind: "token", token: tokenOf(user) },
+  credentials: { kind: "token", token: getToken(user) },
   userAgent: user.split(":")[1] ?? user,
 });
 

@@ -5,7 +5,7 @@ import { ZPages } from "@flotilla/process";
 import type { PodNetwork } from "../network/pod-network.ts";
 import type { SimProcess } from "../virtual/process.ts";
 import type { Program } from "../virtual/supervisor.ts";
-import { tokensOf } from "./access.ts";
+import { formatTokens } from "./access.ts";
 import { apiServerNetwork } from "./api-server-network.ts";
 import { type Failover, flagValue } from "./failover.ts";
 import type { KubeletLookup } from "./kubelet/kubelet-server.ts";
@@ -100,7 +100,7 @@ function configOf({ address, etcdServers, nodes, retention, failover = "default"
     grpcPort: 6444,
     advertiseAddress: address,
     tls: { files: { cert: "", key: "", ca: undefined }, texts: { cert: "", key: "" } },
-    tokenFile: tokensOf(nodes),
+    tokenFile: formatTokens(nodes),
     authentication: { file: undefined, oidc: undefined, anonymous: true },
     privileged: true,
     bootstrapTokens: false,

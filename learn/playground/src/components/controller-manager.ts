@@ -1,7 +1,7 @@
 import { createControllerManager, defaultConfig } from "@flotilla/controller-manager";
 import type { Program } from "../virtual/supervisor.ts";
 import { connect, connectAccounts } from "./access.ts";
-import { electionOf, newCandidate } from "./election.ts";
+import { buildElectionConfig, newCandidate } from "./election.ts";
 import { type Failover, flagValue } from "./failover.ts";
 
 /** The controller manager with upstream's defaults and separate accounts for its controllers, as kubeadm configures it. */
@@ -23,7 +23,7 @@ export function controllerManager(
     const clientOf = connectAccounts(process, servers);
     const accessOf = (account: string) => ({ client: clientOf(account), readPath });
     const { manager } = createControllerManager({ clock, random, log, client, readPath, accessOf }, config);
-    const running = manager.run(new AbortController().signal, electionOf("kube-controller-manager", nameOf(random), failover));
+    const running = manager.run(new AbortController().signal, buildElectionConfig("kube-controller-manager", nameOf(random), failover));
     void running.then(() => process.kill("leaderelection lost"));
   };
 }

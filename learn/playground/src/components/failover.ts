@@ -6,7 +6,7 @@ export type { Failover };
 /** Shortcuts in code that the playground doesn't run: kube-proxy's relay, and the restarts of static pods. */
 const UNAVAILABLE = ["endpoint-retry", "short-restart-backoff"];
 
-export const shortcutsOf = (failover: Failover): string[] => activeShortcuts({ failover }).filter((name) => !UNAVAILABLE.includes(name));
+export const getShortcuts = (failover: Failover): string[] => activeShortcuts({ failover }).filter((name) => !UNAVAILABLE.includes(name));
 
 /** Returns the value that a flag has in a real cluster with this failover mode. Durations are in milliseconds. */
 export function flagValue(failover: Failover, component: Tunable, name: string): number {

@@ -1,7 +1,7 @@
 import { Namespaces, NetworkPolicies, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { createInformerFactory } from "@flotilla/client";
-import { namespaceLabels, PolicyModel, parsePolicy, podInfoOf } from "@flotilla/kube-proxy/network-policy";
+import { namespaceLabels, PolicyModel, parsePolicy, toPodInfo } from "@flotilla/kube-proxy/network-policy";
 import { NAME_SERVER } from "../network/names.ts";
 import type { SimProcess } from "../virtual/process.ts";
 
@@ -31,7 +31,7 @@ export class PolicyEnforcer {
       this.model = () => {
         known ??= new PolicyModel({
           policies: policies.lister.list().map(parsePolicy),
-          pods: [DNS_POD, ...pods.lister.list().flatMap((pod) => podInfoOf(pod) ?? [])],
+          pods: [DNS_POD, ...pods.lister.list().flatMap((pod) => toPodInfo(pod) ?? [])],
           namespaces: namespaceLabels(namespaces.lister.list()),
         });
         return known;

@@ -2,7 +2,7 @@ import { createEventRecorder, createInformerFactory, LeaderElector } from "@flot
 import { createScheduler, DEFAULT_PLUGINS, plainProfile } from "@flotilla/scheduler";
 import type { Program } from "../virtual/supervisor.ts";
 import { connect } from "./access.ts";
-import { electionOf, newCandidate } from "./election.ts";
+import { buildElectionConfig, newCandidate } from "./election.ts";
 import type { Failover } from "./failover.ts";
 
 /** The scheduler with upstream's default profile. */
@@ -22,7 +22,7 @@ export function scheduler(
     const running = createScheduler({ ...deps, informers, recorder }, { profiles });
     const { signal } = new AbortController();
     informers.start(signal);
-    const elector = new LeaderElector(deps, electionOf("kube-scheduler", nameOf(random), failover));
+    const elector = new LeaderElector(deps, buildElectionConfig("kube-scheduler", nameOf(random), failover));
     void elector.run(signal, (term) => running.lead(term)).then(() => process.kill("leaderelection lost"));
   };
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
-import { Input, type Process, type System, shellOf } from "@flotilla/shell";
+import { createShell, Input, type Process, type System } from "@flotilla/shell";
 import { hostDeps } from "../dashboard/control/host.ts";
 import { Playground } from "../dashboard/playground.ts";
 import { LoggingSimulator } from "../nodes/logs.ts";
@@ -18,7 +18,7 @@ async function run(script: string, stdin = "", limitMs = 120_000): Promise<strin
   const output = { write: (more: string) => void (text += more) };
   const process: Process = loginOn(system, { input: Input.of(stdin), output, errors: output });
   let code: number | undefined;
-  void process.run(() => shellOf(process, "sh").main(script)).then((result) => (code = result));
+  void process.run(() => createShell(process, "sh").main(script)).then((result) => (code = result));
   for (let waitedMs = 0; code === undefined; waitedMs += 50) {
     if (waitedMs > limitMs) process.kill(124);
     await simulator.run(50, () => {});

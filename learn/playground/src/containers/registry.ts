@@ -3,7 +3,7 @@ import { fullName, parseImageReference, withDefaultTag } from "@flotilla/oci/ref
 import { Code, RpcError } from "@flotilla/rpc";
 import { Image as Pulled, type PullImageRequest } from "@flotilla/rpc/cri";
 import type { Image } from "./image.ts";
-import { IMAGES, imageOf } from "./images/index.ts";
+import { findImage, IMAGES } from "./images/index.ts";
 
 /** The registry's latency and throughput. */
 const LATENCY_MS = 300;
@@ -28,7 +28,7 @@ export class ImageStore {
   }
 
   find(name: string): Image | undefined {
-    return imageOf(name, this.preloaded) ?? imageOf(name);
+    return findImage(name, this.preloaded) ?? findImage(name);
   }
 
   async imageStatus(name: string): Promise<Pulled | undefined> {
@@ -47,7 +47,7 @@ export class ImageStore {
   async pullImage({ image }: PullImageRequest): Promise<string> {
     const name = image!.image;
     await sleep(this.clock, LATENCY_MS);
-    const found = imageOf(name);
+    const found = findImage(name);
     if (!found) throw new RpcError(Code.NOT_FOUND, notFound(name));
     await sleep(this.clock, (found.sizeMb / MB_PER_SECOND) * 1000);
     this.add(name, found);

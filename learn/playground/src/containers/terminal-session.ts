@@ -1,5 +1,5 @@
 import { hasLength } from "@flotilla/base";
-import { Input, InteractiveShell, keysOf, LineInput, type Output, type Process, shellOf } from "@flotilla/shell";
+import { createShell, Input, InteractiveShell, LineInput, type Output, type Process, splitKeys } from "@flotilla/shell";
 import type { Container } from "./container.ts";
 
 const SHELLS = /^((\/usr)?\/bin\/)?(sh|bash|ash)$/;
@@ -21,7 +21,7 @@ export function inTerminal(container: Container, { words, show, typed, started }
     return container.open(words, { input: Input.of(""), output, errors: output }, (process) => {
       started(process);
       return new Promise((resolve) => {
-        const shell = shellOf(process, words[0]);
+        const shell = createShell(process, words[0]);
         const interactive = new InteractiveShell({ shell, show, onExit: resolve, prompt: () => `${process.dir} # ` });
         interactive.begin();
         typed((text) => interactive.type(text));
@@ -33,7 +33,7 @@ export function inTerminal(container: Container, { words, show, typed, started }
     running = process;
     started(process);
     typed((text) => {
-      for (const key of keysOf(text)) input.take(key);
+      for (const key of splitKeys(text)) input.take(key);
     });
   });
 }

@@ -15,8 +15,8 @@ import {
 } from "@flotilla/dashboard-server/core.ts";
 import type { Key, MemberEntry, NodeEntry } from "@flotilla/recording";
 import type { RunningServer } from "../components/api-server.ts";
-import { summaryOf } from "../components/kubelet/server.ts";
-import { componentsOf, statusOf } from "../nodes/targets.ts";
+import { buildStatsSummary } from "../components/kubelet/server.ts";
+import { getComponentStatus, listComponents } from "../nodes/targets.ts";
 import type { Playground } from "./playground.ts";
 
 /** The dashboard's collectors. Node state is read directly from the simulation, and everything else is collected as in a real cluster. */
@@ -42,8 +42,8 @@ function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playgrou
     idleMs: 50,
     poll({ cluster }) {
       const now = clock.now();
-      for (const [at, nodeComponent] of componentsOf(cluster).entries()) {
-        const { pid, state, restarts, node, component } = statusOf(nodeComponent, at);
+      for (const [at, nodeComponent] of listComponents(cluster).entries()) {
+        const { pid, state, restarts, node, component } = getComponentStatus(nodeComponent, at);
         const key: Key<"process"> = `process/${node}/${component}`;
         const before = known.get(key);
         const startedAt = before?.pid === pid ? before.startedAt : now;
@@ -120,7 +120,7 @@ function usage({ nodes }: Sources): Collector<Playground> {
       for (const { facts, runtime } of cluster.nodes) {
         const known = nodes.get(facts.name);
         if (!known) continue;
-        const { cpu, memory } = summaryOf(runtime).node;
+        const { cpu, memory } = buildStatsSummary(runtime).node;
         nodes.set(facts.name, { ...known, cpuMillicores: cpu.usageNanoCores / 1e6, memoryBytes: memory.workingSetBytes });
       }
     },

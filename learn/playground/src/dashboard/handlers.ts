@@ -2,7 +2,7 @@ import { apiServerOver, commandFormatter, commandRoutes, editorRoutes, recording
 import { NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import type { LogLine } from "@flotilla/recording";
 import { needsRealCluster } from "../nodes/actions.ts";
-import { logNameOf } from "../nodes/component.ts";
+import { getLogName } from "../nodes/component.ts";
 import { podLines } from "../nodes/pod-log.ts";
 import { findTarget } from "../nodes/targets.ts";
 import { makeScenario } from "../scenario/make.ts";
@@ -73,5 +73,5 @@ function linesOf({ simulator, cluster }: Playground, query: URLSearchParams): Lo
     if (!lines) throw new NotFoundError(`${component} has not written a log yet`);
     return lines.filter(({ at }) => at <= Number(query.get("until") ?? Number.POSITIVE_INFINITY));
   }
-  return simulator.linesOf(logNameOf({ node, component }), Number(query.get("until") ?? Number.POSITIVE_INFINITY));
+  return simulator.linesOf(getLogName({ node, component }), Number(query.get("until") ?? Number.POSITIVE_INFINITY));
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { entriesOf } from "@flotilla/recording";
+import { listEntries } from "@flotilla/recording";
 import { unpack } from "../scenario/packed.ts";
 import { readScenario, type Scenario } from "../scenario/scenario.ts";
 import { DEPLOYMENT } from "../testing/deployment.ts";
@@ -32,8 +32,8 @@ async function send<T>(opened: Opened, request: string, body?: unknown, query = 
   return found!.is;
 }
 
-const entries = <T extends Parameters<typeof entriesOf>[1]>({ playground }: Opened, type: T) =>
-  new Map(entriesOf(playground.observation.live.table, type));
+const entries = <T extends Parameters<typeof listEntries>[1]>({ playground }: Opened, type: T) =>
+  new Map(listEntries(playground.observation.live.table, type));
 const runningPods = (opened: Opened) =>
   [...entries(opened, "pod").values()].filter(({ status, ready }) => status === "Running" && ready).length;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
-import { entriesOf, type FromWorker, type ToWorker } from "@flotilla/recording";
+import { type FromWorker, listEntries, type ToWorker } from "@flotilla/recording";
 import { LoggingSimulator } from "../nodes/logs.ts";
 import { etcdLeader } from "../nodes/targets.ts";
 import { DEPLOYMENT } from "../testing/deployment.ts";
@@ -54,8 +54,8 @@ function setUp() {
       body: response!.headers["content-type"] === "application/json" ? JSON.parse(response!.text) : response!.text,
     };
   };
-  const entries = <T extends Parameters<typeof entriesOf>[1]>(type: T) =>
-    [...entriesOf(playground.observation.live.table, type)].map(([, entry]) => entry);
+  const entries = <T extends Parameters<typeof listEntries>[1]>(type: T) =>
+    [...listEntries(playground.observation.live.table, type)].map(([, entry]) => entry);
   const ready = () => until("all nodes are ready", () => entries("node").filter((node) => node.ready).length === 6);
   return {
     playground,

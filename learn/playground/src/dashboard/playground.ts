@@ -8,7 +8,7 @@ import type { ActiveDrill, Terminal } from "@flotilla/drill-runner/core";
 import type { DrillCommand } from "@flotilla/drills";
 import type { Language } from "@flotilla/labs";
 import { FileTree, loadDirectory } from "@flotilla/shell";
-import { connectFromOutside, tokenOf } from "../components/access.ts";
+import { connectFromOutside, getToken } from "../components/access.ts";
 import type { RunningServer } from "../components/api-server.ts";
 import type { Failover } from "../components/failover.ts";
 import { apiServerBridge } from "../network/http-bridge.ts";
@@ -50,7 +50,7 @@ export class Playground implements AnyCluster {
   /** The running API servers, by node. */
   readonly servers = new Map<string, RunningServer>();
   readonly http: ReturnType<typeof httpTransport>;
-  readonly token = tokenOf(USER);
+  readonly token = getToken(USER);
   /** The files of the simulated host. */
   readonly home: FileTree;
   readonly simulator: LoggingSimulator;

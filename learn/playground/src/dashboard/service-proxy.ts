@@ -1,7 +1,7 @@
 import { isNotFound, Services } from "@flotilla/api";
 import { isProgrammingError } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { findPort, hostOf, localService, mainPort, tcpPorts } from "@flotilla/cluster-spec/service-proxy/index.ts";
+import { findPort, localService, mainPort, normalizeHost, tcpPorts } from "@flotilla/cluster-spec/service-proxy/index.ts";
 import { runInline } from "@flotilla/etcd/virtual";
 import { type HttpRequest, type HttpResponse, NetworkError, OUTSIDE } from "../network/pod-network.ts";
 import type { BrowserCluster } from "../nodes/cluster.ts";
@@ -13,7 +13,7 @@ const failure = (status: number, text: string): HttpResponse => ({ status, heade
 /** Serves each Service at http://NAME.NAMESPACE.svc.localhost:7080 on the simulated host, as flotillad does on a real one. */
 export function startServiceProxy({ pods, nodes }: BrowserCluster, api: ApiClient): void {
   const forward = async (request: HttpRequest): Promise<HttpResponse> => {
-    const target = localService(hostOf(request.headers["host"]));
+    const target = localService(normalizeHost(request.headers["host"]));
     if (!target)
       return failure(
         404,

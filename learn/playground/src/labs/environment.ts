@@ -15,12 +15,12 @@ import {
 import type { Language } from "@flotilla/labs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import { KUBECONFIG } from "@flotilla/shell";
-import { controlOf } from "../dashboard/control/connect.ts";
+import { connectControl } from "../dashboard/control/connect.ts";
 import { getFromOutside } from "../dashboard/control/service-url.ts";
-import { kubeconfigFor, namespaceOf } from "../terminal/kubeconfig.ts";
+import { getNamespace, kubeconfigFor } from "../terminal/kubeconfig.ts";
 import type { Classroom } from "./classroom.ts";
 import { labScripts } from "./scripts.ts";
-import { signerOf } from "./signing-key.ts";
+import { createSigner } from "./signing-key.ts";
 import type { BrowserArchive } from "./storage.ts";
 
 /** The lab environment of a cluster in a browser tab. */
@@ -42,9 +42,9 @@ export class BrowserLabEnvironment implements LabEnvironment {
     this.language = language;
     this.self = { pid: ++classroom.lastPid, startTicks: String(playground.simulator.epochMs) };
     this.deps = { clock: playground.clock, random: playground.simulator.random, log: silentLogger };
-    this.control = createControlClient(controlOf(playground));
+    this.control = createControlClient(connectControl(playground));
     this.archive = archive;
-    this.key = signerOf(Buffer.from(archive.key, "base64"));
+    this.key = createSigner(Buffer.from(archive.key, "base64"));
     this.dirs = inOrder(Object.keys(files).flatMap((path) => (path.endsWith("/lab.yaml") ? [path.slice(0, path.indexOf("/"))] : [])));
   }
 
@@ -70,7 +70,7 @@ export class BrowserLabEnvironment implements LabEnvironment {
   async makeImages(): Promise<void> {}
 
   async namespaces(): Promise<Record<string, string>> {
-    return { [KUBECONFIG]: namespaceOf(this.classroom.playground.home) };
+    return { [KUBECONFIG]: getNamespace(this.classroom.playground.home) };
   }
 
   async useNamespaces(byKubeconfig: Readonly<Record<string, string>>): Promise<void> {

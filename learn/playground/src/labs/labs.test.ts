@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { SHORTCUTS } from "@flotilla/cluster-spec/failover.ts";
-import { choicesOf, fill } from "@flotilla/labs";
+import { fill, parseChoices } from "@flotilla/labs";
 import { LabCluster } from "../testing/lab-cluster.ts";
 import { labFiles } from "../testing/lab-files.ts";
 
@@ -34,7 +34,7 @@ test("each lab has a topic and a summary, and both translations have the same ch
       const conditions = [...text.matchAll(/\{\{[#^]([\w-]+)/g)].map(([, name = ""]) => name);
       for (const name of conditions) assert.ok(names.includes(name), `${dir}: "${name}" is no failover shortcut`);
       const questions = guide.sections.flatMap((section) => Object.values(section.questions));
-      return { conditions, choices: questions.map((question) => choicesOf(question).choices.length) };
+      return { conditions, choices: questions.map((question) => parseChoices(question).choices.length) };
     });
     assert.deepEqual(es, en, dir);
   }

@@ -16,7 +16,7 @@ export interface LabDeps {
 }
 
 /** Returns a function that opens the tab's classroom when it is first called. */
-export function classroomOf(playground: Playground, { files, storage, randomKey }: LabDeps): () => Promise<Classroom> {
+export function createClassroomOpener(playground: Playground, { files, storage, randomKey }: LabDeps): () => Promise<Classroom> {
   let opened: Promise<Classroom> | undefined;
   const open = async () => {
     const [texts, archive] = await Promise.all([files(), BrowserArchive.open(storage, Buffer.from(randomKey()).toString("base64"))]);

@@ -5,7 +5,7 @@ import { type Opened, openCluster } from "../dashboard/open.ts";
 import { savePlayground } from "../dashboard/save.ts";
 import type { SavedCluster } from "../dashboard/saved.ts";
 import { labFiles } from "../testing/lab-files.ts";
-import { classroomOf, serveLabs } from "./open-labs.ts";
+import { createClassroomOpener, serveLabs } from "./open-labs.ts";
 import { NO_STORAGE } from "./storage.ts";
 
 const STEP_MS = 100;
@@ -27,7 +27,7 @@ async function until<T>({ simulator }: Opened, find: () => T | undefined): Promi
 function openLabs({ playground }: Opened, byte: number) {
   let classroom: Classroom | undefined;
   let receive = (_text: string) => {};
-  const opened = classroomOf(playground, {
+  const opened = createClassroomOpener(playground, {
     files: async () => labFiles(),
     storage: NO_STORAGE,
     randomKey: () => new Uint8Array(32).fill(byte),

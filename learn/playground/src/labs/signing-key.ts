@@ -8,7 +8,7 @@ hashes.sha512 = sha512;
 const HEAD = Buffer.from("302a300506032b6570032100", "hex");
 
 /** Signs as `flotilla lab` does on a real host, so that `flotilla lab verify` accepts the results of both. @param secret 32 random bytes */
-export function signerOf(secret: Uint8Array): Signer {
+export function createSigner(secret: Uint8Array): Signer {
   return {
     public: Buffer.concat([HEAD, getPublicKey(secret)]).toString("base64"),
     sign: (text) => Buffer.from(sign(Buffer.from(text), secret)).toString("base64"),

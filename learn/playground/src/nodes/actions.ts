@@ -3,7 +3,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import type { Acted, Key, LiveTable } from "@flotilla/recording";
 import { LifecycleAction, type RunActionReply } from "@flotilla/rpc/control";
 import type { BrowserCluster, SimulatedNode } from "./cluster.ts";
-import { componentsOf, findTarget } from "./targets.ts";
+import { findTarget, listComponents } from "./targets.ts";
 
 const NAMES = {
   [LifecycleAction.KILL]: { now: "kill", past: "killed" },
@@ -39,7 +39,7 @@ export async function act(deps: ActionDeps, action: LifecycleAction, text: strin
   }
   const { components } = target;
   const processes = components.flatMap(({ node, component }) =>
-    componentsOf(cluster).filter((one) => one.node === node && one.component === component),
+    listComponents(cluster).filter((one) => one.node === node && one.component === component),
   );
   const dead = components.find(({ state }) => state === "exited");
   if (dead) throw new UsageError(`${dead.name} is not running; retry`);

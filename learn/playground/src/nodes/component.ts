@@ -18,7 +18,7 @@ export interface NodeComponent {
 type ComponentId = Pick<NodeComponent, "node" | "component">;
 
 /** Returns the name of a component's log in the simulator. etcd members log under the names of their nodes. */
-export const logNameOf = ({ node, component }: ComponentId): string => (component === "etcd" ? node : `${component}-${node}`);
+export const getLogName = ({ node, component }: ComponentId): string => (component === "etcd" ? node : `${component}-${node}`);
 
 export function processComponent(id: ComponentId, process: Supervisor): NodeComponent {
   return {

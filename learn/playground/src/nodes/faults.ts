@@ -4,7 +4,7 @@ import type { LiveTable } from "@flotilla/recording";
 import { type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { needsRealCluster } from "./actions.ts";
 import type { BrowserCluster } from "./cluster.ts";
-import { componentsOf, findTarget } from "./targets.ts";
+import { findTarget, listComponents } from "./targets.ts";
 
 /** Resolves the targets of a fault. @throws UsageError if there are none, or if the fault needs real nodes */
 export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }: Fault): InjectedFault {
@@ -39,7 +39,7 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
     };
   }
   const targetNames = new Set(target.components.map(({ name }) => name));
-  const processes = componentsOf(cluster).filter(({ component, node }) => targetNames.has(`${component}-${node}`));
+  const processes = listComponents(cluster).filter(({ component, node }) => targetNames.has(`${component}-${node}`));
   return {
     async apply() {
       for (const process of processes) {

@@ -7,7 +7,7 @@ import type { ContainerProgram } from "../containers/image.ts";
 import { etcdctlProgram } from "../containers/images/etcd.ts";
 import type { ImageStore } from "../containers/registry.ts";
 import type { Server } from "../network/pod-network.ts";
-import { logNameOf, type NodeComponent } from "./component.ts";
+import { getLogName, type NodeComponent } from "./component.ts";
 import type { LoggingSimulator } from "./logs.ts";
 
 export interface StaticPodDeps {
@@ -83,7 +83,7 @@ function standIn(
   { port, server }: ControlPlanePod,
   onExit: () => void,
 ): ContainerProgram {
-  const logName = logNameOf(component);
+  const logName = getLogName(component);
   /** Earlier lines are in the logs of earlier containers. */
   let loggedUntilMs = 0;
   const isRunning = () => component.state !== "exited";

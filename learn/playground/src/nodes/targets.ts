@@ -4,7 +4,7 @@ import type { BrowserCluster } from "./cluster.ts";
 import type { NodeComponent } from "./component.ts";
 
 /** A component's status as `flotilla status` shows it. The fake PID is derived from its index and start count. */
-export const statusOf = ({ node, component, state, starts }: NodeComponent, at: number) => ({
+export const getComponentStatus = ({ node, component, state, starts }: NodeComponent, at: number) => ({
   node,
   component,
   state,
@@ -13,9 +13,9 @@ export const statusOf = ({ node, component, state, starts }: NodeComponent, at: 
   restarts: Math.max(0, starts - 1),
 });
 
-export type Status = ReturnType<typeof statusOf>;
+export type Status = ReturnType<typeof getComponentStatus>;
 
-export const componentsOf = ({ nodes }: BrowserCluster): NodeComponent[] => nodes.flatMap(({ components: processes }) => processes);
+export const listComponents = ({ nodes }: BrowserCluster): NodeComponent[] => nodes.flatMap(({ components: processes }) => processes);
 
 export function etcdLeader({ members }: BrowserCluster): string | undefined {
   const leading = [...members].flatMap(([name, { node, isPaused }]) =>
@@ -32,7 +32,7 @@ export function findTarget(cluster: BrowserCluster, live: LiveTable, text: strin
   return resolveTarget(
     text,
     cluster.nodes.map(({ facts }) => facts.name),
-    componentsOf(cluster).map(statusOf),
+    listComponents(cluster).map(getComponentStatus),
     {
       ...(etcd && { etcd }),
       ...(scheduler && { "kube-scheduler": scheduler }),

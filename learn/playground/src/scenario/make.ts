@@ -2,7 +2,7 @@ import type { KubeObject } from "@flotilla/api";
 import { afterLast, beforeFirst } from "@flotilla/base";
 import type { ApiServer } from "@flotilla/dashboard-server/core.ts";
 import { listedKinds, typeNamed } from "@flotilla/dashboard-server/core.ts";
-import { entriesOf, type FaultEntry, type Key, type LiveTable, type Table } from "@flotilla/recording";
+import { type FaultEntry, type Key, type LiveTable, listEntries, type Table } from "@flotilla/recording";
 import { minimal } from "./minimal.ts";
 import type { Scenario } from "./scenario.ts";
 
@@ -50,13 +50,13 @@ function isUserCreated({ kind, metadata }: KubeObject): boolean {
 
 /** Returns the steps that reproduce the current faults in a new cluster. */
 function stepsTo(table: Table): string[] {
-  const faults = [...entriesOf(table, "fault")].flatMap(([, fault]) => stepOf(fault) ?? []);
-  const broken = new Set([...entriesOf(table, "fault")].flatMap(([, { targets }]) => targets));
-  const nodes = [...entriesOf(table, "node")].filter(([key]) => !broken.has(key));
+  const faults = [...listEntries(table, "fault")].flatMap(([, fault]) => stepOf(fault) ?? []);
+  const broken = new Set([...listEntries(table, "fault")].flatMap(([, { targets }]) => targets));
+  const nodes = [...listEntries(table, "node")].filter(([key]) => !broken.has(key));
   const off = nodes.filter(([, { state }]) => state === "dead").map(([key]) => `stop ${nameOf(key)}`);
   const paused = nodes.filter(([, { state }]) => state === "paused");
   const pausedNodes = new Set(paused.map(([key]) => nameOf(key)));
-  const processes = [...entriesOf(table, "process")].filter(
+  const processes = [...listEntries(table, "process")].filter(
     ([key, { state }]) => state === "paused" && !broken.has(key) && !pausedNodes.has(beforeFirst(key.slice("process/".length), "/")),
   );
   return [...faults, ...off, ...[...paused, ...processes].map(([key]) => `pause ${nameOf(key)}`)];

@@ -1,6 +1,6 @@
 import { type Clock, sleep } from "@flotilla/base";
 import type { RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
-import { entriesOf, type LiveTable, type Outcome } from "@flotilla/recording";
+import { type LiveTable, listEntries, type Outcome } from "@flotilla/recording";
 import { stringify } from "yaml";
 import type { Scenario } from "./scenario.ts";
 import { readStep } from "./step.ts";
@@ -18,7 +18,7 @@ export interface RunDeps {
 export async function runScenario({ clock, live, handlers }: RunDeps, { objects = [], steps = [] }: Scenario): Promise<void> {
   if (objects.length + steps.length === 0) return;
   const isReady = () => {
-    const nodes = [...entriesOf(live.table, "node")];
+    const nodes = [...listEntries(live.table, "node")];
     return nodes.length > 0 && nodes.every(([, { ready }]) => ready);
   };
   while (!isReady()) await sleep(clock, POLL_INTERVAL_MS);

@@ -10,7 +10,7 @@ const read = (files: FileTree): Kubeconfig => parse(files.read(KUBECONFIG));
 const contextIn = (config: Kubeconfig) => config.contexts.find(({ name }) => name === config["current-context"])?.context;
 
 /** Returns the namespace in which the learner's kubectl works, or "". */
-export const namespaceOf = (files: FileTree): string => contextIn(read(files))?.namespace ?? "";
+export const getNamespace = (files: FileTree): string => contextIn(read(files))?.namespace ?? "";
 
 /** Returns the learner's kubeconfig with another namespace. "" means the default namespace. */
 export function kubeconfigFor(files: FileTree, namespace: string): string {

@@ -1,4 +1,4 @@
-import { Input, InteractiveShell, type Program, shellOf } from "@flotilla/shell";
+import { createShell, Input, InteractiveShell, type Program } from "@flotilla/shell";
 import { type Desktop, desktopPrograms } from "./desktop.ts";
 import { minikube } from "./hints.ts";
 import { type HostDeps, hostSystem, loginOn } from "./host.ts";
@@ -56,7 +56,7 @@ export function openShell({ show, columns, desktop, welcome = WELCOME, programs 
   const login = loginOn(system, { input: Input.of(""), output, errors: output });
   // There is no parent shell to return to, so `exit` only shows a new prompt.
   const onExit = () => interactive.begin();
-  const interactive = new InteractiveShell({ shell: shellOf(login, "sh"), show, columns, onExit, prompt: () => "$ " });
+  const interactive = new InteractiveShell({ shell: createShell(login, "sh"), show, columns, onExit, prompt: () => "$ " });
   print(welcome);
   interactive.begin();
   return { type: (text) => interactive.type(text), close: () => login.kill(HUNG_UP) };

@@ -1,4 +1,4 @@
-import { Input, KUBECONFIG, shellOf } from "@flotilla/shell";
+import { createShell, Input, KUBECONFIG } from "@flotilla/shell";
 import { hostDeps } from "../dashboard/control/host.ts";
 import { hostSystem, loginOn } from "../terminal/host.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
@@ -42,7 +42,7 @@ export class CommandCluster {
       errors: both,
     });
     const code = await this.started.until(
-      shell.run(() => shellOf(shell, "sh").main(command)),
+      shell.run(() => createShell(shell, "sh").main(command)),
       TIMEOUT_MS,
     );
     if (code === undefined) shell.kill(1);

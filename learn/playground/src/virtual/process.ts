@@ -10,7 +10,7 @@ import {
   type Wire,
 } from "@flotilla/etcd/virtual";
 import type { Dial, ServiceBinding } from "@flotilla/rpc";
-import { routerOf } from "@flotilla/rpc";
+import { createRouter } from "@flotilla/rpc";
 
 export interface ProcessDeps {
   readonly simulator: Simulator;
@@ -22,7 +22,7 @@ export interface ProcessDeps {
   readonly ended: () => void;
 }
 
-const EMPTY_ROUTER = routerOf([]);
+const EMPTY_ROUTER = createRouter([]);
 
 /**
  * One run of a real component. Every timer, message and connection event goes through `enter`. So an exited process never runs again, and a
@@ -65,7 +65,7 @@ export class SimProcess {
   /** Lets other processes call these services. */
   listen(services: readonly ServiceBinding[]): void {
     const { network, url } = this.deps;
-    network.listen({ url, clients: routerOf(services), peers: EMPTY_ROUTER, receive: () => true, enter: this.enter });
+    network.listen({ url, clients: createRouter(services), peers: EMPTY_ROUTER, receive: () => true, enter: this.enter });
   }
 
   /** Opens a non-gRPC connection to another process. @param broken called if a partition breaks it */

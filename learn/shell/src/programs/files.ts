@@ -1,8 +1,8 @@
 import { afterLast } from "@flotilla/base";
 import { Directory, type File, FileError } from "../files.ts";
 import type { Process, Program } from "../process.ts";
-import { globOf } from "../script/expand.ts";
-import { optionsOf, UsageError } from "./options.ts";
+import { compileGlob } from "../script/expand.ts";
+import { parseOptions, UsageError } from "./options.ts";
 
 /** Calls `visit` for each operand. File errors are printed, and the remaining operands are still processed. */
 async function each(process: Process, names: readonly string[], visit: (name: string, path: string) => void): Promise<number> {
@@ -24,7 +24,7 @@ const missing = (name: string): FileError => new FileError(name, "No such file o
 const ls: Program = {
   names: ["ls"],
   run(process) {
-    const { given, rest } = optionsOf(process, "1alAdhR");
+    const { given, rest } = parseOptions(process, "1alAdhR");
     const { files } = process.system;
     const show = (name: string, entry: File | Directory) => {
       const isDirectory = entry instanceof Directory;
@@ -47,7 +47,7 @@ const ls: Program = {
 const mkdir: Program = {
   names: ["mkdir"],
   run(process) {
-    const { given, rest } = optionsOf(process, "p");
+    const { given, rest } = parseOptions(process, "p");
     const { files } = process.system;
     return each(process, rest, (name, path) => {
       if (!given.has("p") && files.find(path)) throw new FileError(name, "File exists");
@@ -60,7 +60,7 @@ const mkdir: Program = {
 const rm: Program = {
   names: ["rm", "rmdir"],
   run(process) {
-    const { given, rest } = optionsOf(process, "rRf");
+    const { given, rest } = parseOptions(process, "rRf");
     const { files } = process.system;
     const isRecursive = given.has("r") || given.has("R") || process.words[0] === "rmdir";
     return each(process, rest, (name, path) => {
@@ -92,7 +92,7 @@ const copyOf = (entry: File | Directory): File | Directory =>
 const cp: Program = {
   names: ["cp", "mv"],
   run(process) {
-    const { given, rest } = optionsOf(process, "rRafp");
+    const { given, rest } = parseOptions(process, "rRafp");
     const target = rest.at(-1);
     if (target === undefined || rest.length < 2) throw new UsageError("missing file operand");
     const { files } = process.system;
@@ -121,7 +121,7 @@ const find: Program = {
       if (test !== "-type" && test !== "-name") throw new UsageError(`unrecognized: ${test}`);
       tests.set(test, process.args[at + 1] ?? "");
     }
-    const name = globOf(tests.get("-name") ?? "*");
+    const name = compileGlob(tests.get("-name") ?? "*");
     const walk = (shown: string, entry: File | Directory) => {
       const isDirectory = entry instanceof Directory;
       const isType = (tests.get("-type") ?? (isDirectory ? "d" : "f")) === (isDirectory ? "d" : "f");

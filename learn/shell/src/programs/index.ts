@@ -22,14 +22,14 @@ const sh: Program = {
     const { others, rest = [] } = takeOptions(options, process.args, OWN_OPTIONS);
     const [first, ...more] = rest;
     const isText = others.includes("c");
-    const shell = shellOf(process, isText ? (more[0] ?? name) : (first ?? name), isText ? more.slice(1) : more);
+    const shell = createShell(process, isText ? (more[0] ?? name) : (first ?? name), isText ? more.slice(1) : more);
     for (const option of options) shell.options.add(option);
     const text = isText ? first : first === undefined ? await process.unlessKilled(process.input.all()) : process.read(first);
     return shell.main(text ?? "");
   },
 };
 
-export const shellOf = (process: Process, name: string, args: readonly string[] = []): Shell =>
+export const createShell = (process: Process, name: string, args: readonly string[] = []): Shell =>
   new Shell(process, { name, args }, parseScript);
 
 /** The utilities of every node and every container with a shell. To add one, define it in one of these files. */

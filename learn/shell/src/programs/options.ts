@@ -14,7 +14,7 @@ export interface Options {
 }
 
 /** Parses options such as -n 5. @param known a getopt string, in which ":" follows each option that takes a value @throws UsageError */
-export function optionsOf({ args }: Pick<Process, "args">, known: string): Options {
+export function parseOptions({ args }: Pick<Process, "args">, known: string): Options {
   const given = new Map<string, string>();
   const values: [letter: string, value: string][] = [];
   const all = (letter: string) => values.filter(([of]) => of === letter).map(([, value]) => value);

@@ -14,7 +14,7 @@ const CLASSES: Record<string, string> = {
  * Converts a POSIX regular expression to a JavaScript one.
  * @param extended whether ( ) { } + ? | are special without a backslash, as with -E
  */
-export function patternOf(text: string, extended: boolean, flags = ""): RegExp {
+export function parsePattern(text: string, extended: boolean, flags = ""): RegExp {
   const source = text.replace(/\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\[\s\S]|[(){}+?|]/g, (token) => {
     if (token.startsWith("["))
       return token

@@ -1,6 +1,6 @@
 import type { Program } from "../process.ts";
 import { UsageError } from "./options.ts";
-import { patternOf } from "./pattern.ts";
+import { parsePattern } from "./pattern.ts";
 
 /** A line's number, the last line ("$"), or all lines that match. */
 type Address = number | "$" | RegExp;
@@ -31,7 +31,7 @@ function editsOf(script: string, extended: boolean): Edit[] {
   };
   const address = (): Address | undefined => {
     const [, number, pattern] = take(/^(?:(\d+|\$)|\/((?:\\.|[^/\\])*)\/)/) ?? [];
-    if (pattern !== undefined) return patternOf(pattern, extended);
+    if (pattern !== undefined) return parsePattern(pattern, extended);
     return number === undefined || number === "$" ? (number as "$" | undefined) : Number(number);
   };
   while (take(/^[\s;]+/) || rest !== "") {
@@ -54,7 +54,7 @@ function editsOf(script: string, extended: boolean): Edit[] {
     if (pattern === undefined || replacement === undefined || flags === undefined) throw new UsageError("unmatched '/'");
     const options = `${flags.includes("g") ? "g" : ""}${flags.includes("I") ? "i" : ""}`;
     const plain = pattern.replaceAll(`\\${delimiter}`, () => delimiter);
-    edits.push({ ...edit, kind, pattern: patternOf(plain, extended, options), replacement, prints: flags.includes("p") });
+    edits.push({ ...edit, kind, pattern: parsePattern(plain, extended, options), replacement, prints: flags.includes("p") });
   }
   return edits;
 }

@@ -1,6 +1,6 @@
 import { afterLast, beforeFirst } from "@flotilla/base";
 import { NOT_FOUND, type Program, SIGNALS, type Signal } from "../process.ts";
-import { optionsOf, UsageError } from "./options.ts";
+import { parseOptions, UsageError } from "./options.ts";
 
 const UNITS: Record<string, number> = { "": 1000, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
@@ -78,7 +78,7 @@ const xargs: Program = {
 const date: Program = {
   names: ["date"],
   run(process) {
-    const { given, rest } = optionsOf(process, "uIR");
+    const { given, rest } = parseOptions(process, "uIR");
     const now = new Date(process.system.clock.now());
     const named = (part: "weekday" | "month", length: "short" | "long") => now.toLocaleString("en", { [part]: length, timeZone: "UTC" });
     const two = (number: number) => String(number).padStart(2, "0");
@@ -149,7 +149,7 @@ const constant = (name: string, text: string, code = 0): Program => ({
 const uname: Program = {
   names: ["uname"],
   run(process) {
-    const { given } = optionsOf(process, "asnrm");
+    const { given } = parseOptions(process, "asnrm");
     const parts = { s: "Linux", n: process.system.hostname, r: "6.1", m: "x86_64" };
     const requested = Object.entries(parts).filter(([flag]) => given.has("a") || given.has(flag) || (given.size === 0 && flag === "s"));
     process.output.write(`${requested.map(([, text]) => text).join(" ")}\n`);

@@ -1,7 +1,7 @@
 import { readTar, type TarEntry, writeTar } from "@flotilla/kubectl/copy/tar.ts";
 import { Directory, File, FileError } from "../files.ts";
 import type { Process, Program } from "../process.ts";
-import { optionsOf, UsageError } from "./options.ts";
+import { parseOptions, UsageError } from "./options.ts";
 
 /** These flags are no-ops, because files have no owners and fixed permissions. */
 const IGNORED_FLAGS = /^--no-same-(owner|permissions)$/;
@@ -11,7 +11,7 @@ export const tar: Program = {
   names: ["tar"],
   async run(process) {
     const [first = "", ...more] = process.args.filter((arg) => !IGNORED_FLAGS.test(arg));
-    const { given, rest } = optionsOf({ args: [first.startsWith("-") ? first : `-${first}`, ...more] }, "cxtf:C:mpv");
+    const { given, rest } = parseOptions({ args: [first.startsWith("-") ? first : `-${first}`, ...more] }, "cxtf:C:mpv");
     const dir = process.path(given.get("C") ?? ".");
     if (!(process.system.files.find(dir) instanceof Directory))
       throw new UsageError(`can't change directory to '${given.get("C")}': No such file or directory`);

@@ -1,7 +1,7 @@
 import { Directory } from "../files.ts";
 import type { Process, Program } from "../process.ts";
-import { optionsOf, UsageError } from "./options.ts";
-import { patternOf } from "./pattern.ts";
+import { parseOptions, UsageError } from "./options.ts";
+import { parsePattern } from "./pattern.ts";
 
 /** Returns the concatenated files, or stdin if there are none. @throws FileError */
 async function textOf(process: Process, names: readonly string[]): Promise<string> {
@@ -18,7 +18,7 @@ const joined = (lines: readonly string[]): string => lines.map((line) => `${line
 const filter = (name: string, optstring: string, change: (lines: string[], options: ReadonlyMap<string, string>) => string[]): Program => ({
   names: [name],
   async run(process) {
-    const { given, rest } = optionsOf(process, optstring);
+    const { given, rest } = parseOptions(process, optstring);
     process.output.write(joined(change(linesOf(await textOf(process, rest)), given)));
     return 0;
   },
@@ -27,7 +27,7 @@ const filter = (name: string, optstring: string, change: (lines: string[], optio
 const cat: Program = {
   names: ["cat"],
   async run(process) {
-    const { rest } = optionsOf(process, "u");
+    const { rest } = parseOptions(process, "u");
     if (rest.length > 0) process.output.write(await textOf(process, rest));
     else
       for (;;) {
@@ -82,7 +82,7 @@ const withCount = (process: Process): Process["args"] => process.args.map((arg) 
 const head: Program = {
   names: ["head"],
   async run(process) {
-    const { given, rest } = optionsOf({ args: withCount(process) }, "n:c:q");
+    const { given, rest } = parseOptions({ args: withCount(process) }, "n:c:q");
     const count = Number(given.get("n") ?? 10);
     if (given.has("c")) {
       process.output.write((await textOf(process, rest)).slice(0, Number(given.get("c"))));
@@ -108,7 +108,7 @@ const POLL_INTERVAL_MS = 500;
 const tail: Program = {
   names: ["tail"],
   async run(process) {
-    const { given, rest } = optionsOf({ args: withCount(process) }, "n:c:fFq");
+    const { given, rest } = parseOptions({ args: withCount(process) }, "n:c:fFq");
     const count = given.get("n") ?? "10";
     let text = await textOf(process, rest);
     const lines = linesOf(text);
@@ -134,13 +134,13 @@ function filesBelow(process: Process, name: string): string[] {
 const grep: Program = {
   names: ["grep", "egrep", "fgrep"],
   async run(process) {
-    const { given, all, rest } = optionsOf(process, "EFaivcnoqswxrhHlm:e:A:B:");
+    const { given, all, rest } = parseOptions(process, "EFaivcnoqswxrhHlm:e:A:B:");
     const [first, ...roots] = given.has("e") ? [all("e").join("\n"), ...rest] : rest;
     const names = given.has("r") ? (roots.length > 0 ? roots : ["."]).flatMap((name) => filesBelow(process, name)) : roots;
     if (first === undefined) throw new UsageError("usage: grep [-EFivcnoqswxlm] PATTERN [FILE]...");
     const isFixed = given.has("F") || process.words[0] === "fgrep";
     const isExtended = given.has("E") || process.words[0] === "egrep";
-    const sourceOf = (text: string) => patternOf(isFixed ? text.replace(/[\\^$.*[\]]/g, "\\$&") : text, isExtended).source;
+    const sourceOf = (text: string) => parsePattern(isFixed ? text.replace(/[\\^$.*[\]]/g, "\\$&") : text, isExtended).source;
     // Each line is a pattern of its own.
     const inner = first.split("\n").map(sourceOf).join("|");
     const source = given.has("w") ? `\\b(?:${inner})\\b` : given.has("x") ? `^(?:${inner})$` : inner;
@@ -202,7 +202,7 @@ async function search({ process, given, pattern, max, before, after, prefix }: S
 const wc: Program = {
   names: ["wc"],
   async run(process) {
-    const { given, rest } = optionsOf(process, "lwc");
+    const { given, rest } = parseOptions(process, "lwc");
     const text = await textOf(process, rest);
     const counts = { l: text.split("\n").length - 1, w: text.match(/\S+/g)?.length ?? 0, c: Buffer.byteLength(text) };
     const requested = Object.entries(counts).filter(([letter]) => given.size === 0 || given.has(letter));
@@ -256,7 +256,7 @@ const cut = filter("cut", "d:f:c:s", (lines, options) => {
 const tr: Program = {
   names: ["tr"],
   async run(process) {
-    const { given, rest } = optionsOf(process, "ds");
+    const { given, rest } = parseOptions(process, "ds");
     const set = (text = "") => unescaped(text).replace(/(.)-(.)/g, (_, from: string, to: string) => range(from, to));
     const from = set(rest[0]);
     const to = set(rest[1]);
@@ -281,7 +281,7 @@ const range = (from: string, to: string): string =>
 const tee: Program = {
   names: ["tee"],
   async run(process) {
-    const { given, rest } = optionsOf(process, "a");
+    const { given, rest } = parseOptions(process, "a");
     const { files } = process.system;
     const paths = rest.map((name) => process.path(name));
     if (!given.has("a")) for (const path of paths) files.write(path, "");
@@ -313,7 +313,7 @@ const seq: Program = {
 const base64: Program = {
   names: ["base64"],
   async run(process) {
-    const { given, rest } = optionsOf(process, "dDw:");
+    const { given, rest } = parseOptions(process, "dDw:");
     const text = await textOf(process, rest);
     if (given.has("d") || given.has("D")) process.output.write(Buffer.from(text, "base64").toString());
     else

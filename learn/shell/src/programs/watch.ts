@@ -1,6 +1,6 @@
 import type { Program } from "../process.ts";
 import { Input } from "../streams.ts";
-import { optionsOf, UsageError } from "./options.ts";
+import { parseOptions, UsageError } from "./options.ts";
 
 export const CLEAR_SCREEN = "\x1b[2J\x1b[H";
 /** The range that procps allows. */
@@ -22,7 +22,7 @@ export const watch: Program = {
     // The options after the command's name are the command's.
     const commandAt = args.findIndex((arg, at) => !arg.startsWith("-") && !/^-[dt]*n$/.test(args[at - 1] ?? ""));
     if (commandAt < 0) throw new UsageError("usage: watch [-dt] [-n SECONDS] COMMAND");
-    const { given } = optionsOf({ args: args.slice(0, commandAt) }, "dtn:");
+    const { given } = parseOptions({ args: args.slice(0, commandAt) }, "dtn:");
     const requestedSeconds = Number(given.get("n") ?? 2);
     if (Number.isNaN(requestedSeconds)) throw new UsageError(`invalid number '${given.get("n")}'`);
     const intervalSeconds = Math.min(Math.max(requestedSeconds, INTERVAL_SECONDS.min), INTERVAL_SECONDS.max);

@@ -41,7 +41,7 @@ export async function expandPattern(word: Word, values: Values): Promise<string>
 }
 
 /** Converts a pattern such as "*.txt" to a regular expression. */
-export function globOf(pattern: string, anchored = true): RegExp {
+export function compileGlob(pattern: string, anchored = true): RegExp {
   const source = pattern.replace(/\\([\s\S])|\[!?[^\]]+\]|[\s\S]/g, (token, literal?: string) => {
     if (literal !== undefined) return literal.replace(/\W/g, "\\$&");
     if (token === "*") return "[\\s\\S]*";
@@ -93,7 +93,7 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
 
 /** Removes the shortest or longest prefix or suffix that matches a pattern. */
 function trimmed(text: string, pattern: string, operator: string): string {
-  const matches = globOf(pattern);
+  const matches = compileGlob(pattern);
   const lengths = Array.from({ length: text.length + 1 }, (_, length) => length);
   if (operator.length > 1) lengths.reverse();
   const isPrefix = operator.startsWith("#");
@@ -132,7 +132,7 @@ function fieldsOf(pieces: readonly Piece[]): Field[] {
 /** A pattern that no file matches stays as it is. */
 function expandGlob({ text, pattern, hasPattern }: Field, { files, dir, options }: Values): string[] {
   if (!hasPattern || options.has("noglob")) return [text];
-  const found = files.match(pattern.startsWith("/") ? pattern : `${escaped(absolute(dir))}/${pattern}`, (part) => globOf(part));
+  const found = files.match(pattern.startsWith("/") ? pattern : `${escaped(absolute(dir))}/${pattern}`, (part) => compileGlob(part));
   const start = absolute(dir) === "/" ? 1 : absolute(dir).length + 1;
   return found.length === 0 ? [text] : found.map((path) => (pattern.startsWith("/") ? path : path.slice(start)));
 }

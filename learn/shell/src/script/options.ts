@@ -6,7 +6,7 @@ export type Option = keyof typeof LETTERS;
 export const OPTIONS = Object.keys(LETTERS) as Option[];
 
 /** The value of $-. */
-export const lettersOf = (options: ReadonlySet<Option>): string => [...options].map((option) => LETTERS[option]).join("");
+export const formatOptionLetters = (options: ReadonlySet<Option>): string => [...options].map((option) => LETTERS[option]).join("");
 
 /**
  * Parses leading options such as "-eu" and "+o pipefail", and sets or unsets them.

@@ -9,7 +9,7 @@ import type { Redirect } from "./syntax.ts";
 type Outputs = Record<number, Output> & Record<1 | 2, Output>;
 
 /** Returns the streams of a command with redirects such as "> file" and "2>&1". @throws FileError */
-export async function redirected(redirects: readonly Redirect[], streams: Streams, shell: Session & Values): Promise<Streams> {
+export async function applyRedirects(redirects: readonly Redirect[], streams: Streams, shell: Session & Values): Promise<Streams> {
   let input = streams.input;
   const outputs: Outputs = { 1: streams.output, 2: streams.errors };
   for (const { from, kind, target } of redirects) {

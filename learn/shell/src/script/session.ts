@@ -1,5 +1,5 @@
 import type { Process, Streams } from "../process.ts";
-import { lettersOf, type Option } from "./options.ts";
+import { formatOptionLetters, type Option } from "./options.ts";
 import { ScriptError } from "./syntax.ts";
 import type { Traps } from "./traps.ts";
 
@@ -51,7 +51,7 @@ export interface Session {
 }
 
 /** Returns the value of a variable, or of a parameter such as "1", "#" or "?". @throws ScriptError */
-export function parameterOf(
+export function getParameter(
   { process, name: scriptName, args, status, jobs, variables, options }: Session,
   name: string,
 ): string | undefined {
@@ -60,7 +60,7 @@ export function parameterOf(
   if (name === "#") return String(args.length);
   if (name === "$") return String(process.pid);
   if (name === "!") return String([...jobs.keys()].at(-1) ?? "");
-  if (name === "-") return lettersOf(options);
+  if (name === "-") return formatOptionLetters(options);
   if (name === "@" || name === "*") return args.join(" ");
   const value = variables.get(name);
   if (value === undefined && options.has("nounset")) throw new ScriptError(`${name}: parameter not set`);

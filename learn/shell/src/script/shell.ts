@@ -3,10 +3,10 @@ import { absolute, FileError } from "../files.ts";
 import { NOT_FOUND, Process, type Streams, type TerminatedError } from "../process.ts";
 import { Input, type Output } from "../streams.ts";
 import { BUILTINS } from "./builtins.ts";
-import { expandAll, expandOne, expandPattern, globOf, type Values } from "./expand.ts";
+import { compileGlob, expandAll, expandOne, expandPattern, type Values } from "./expand.ts";
 import type { Option } from "./options.ts";
-import { redirected } from "./redirects.ts";
-import { ExitError, InterruptedError, JumpError, parameterOf, type Session } from "./session.ts";
+import { applyRedirects } from "./redirects.ts";
+import { ExitError, getParameter, InterruptedError, JumpError, type Session } from "./session.ts";
 import { type Command, type Pipeline, type Script, ScriptError, type Statement } from "./syntax.ts";
 import { Traps } from "./traps.ts";
 
@@ -107,7 +107,7 @@ export class Shell implements Session, Values {
   }
 
   get(name: string): string | undefined {
-    return parameterOf(this, name);
+    return getParameter(this, name);
   }
 
   set(name: string, value: string): void {
@@ -226,7 +226,7 @@ export class Shell implements Session, Values {
     if (this.process.system.processes.size > MAX_PROCESSES) throw new ScriptError("can't fork: Resource temporarily unavailable");
     this.depth++;
     try {
-      const stageStreams = command.redirects.length === 0 ? streams : await redirected(command.redirects, streams, this);
+      const stageStreams = command.redirects.length === 0 ? streams : await applyRedirects(command.redirects, streams, this);
       return await this.runPlain(command, stageStreams, isTested);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
@@ -269,7 +269,7 @@ export class Shell implements Session, Values {
         const word = await expandOne(command.word, this);
         for (const { patterns, body } of command.cases)
           for (const pattern of patterns)
-            if (globOf(await expandPattern(pattern, this)).test(word)) return this.body(body, streams, isTested);
+            if (compileGlob(await expandPattern(pattern, this)).test(word)) return this.body(body, streams, isTested);
         return 0;
       }
     }

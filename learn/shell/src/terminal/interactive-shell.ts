@@ -5,7 +5,7 @@ import { ExitError } from "../script/session.ts";
 import type { Shell } from "../script/shell.ts";
 import { ScriptError } from "../script/syntax.ts";
 import { Input, type Output } from "../streams.ts";
-import { keysOf, LineEditor } from "./line-editor.ts";
+import { LineEditor, splitKeys } from "./line-editor.ts";
 import { LineInput } from "./line-input.ts";
 
 const CONTINUATION_PROMPT = "> ";
@@ -39,7 +39,7 @@ export class InteractiveShell {
   }
 
   type(text: string): void {
-    for (const key of keysOf(text)) this.take(key);
+    for (const key of splitKeys(text)) this.take(key);
   }
 
   /** Switches the foreground command's input to raw mode. Returns a function that restores it. */

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { keysOf, LineEditor } from "./line-editor.ts";
+import { LineEditor, splitKeys } from "./line-editor.ts";
 
 test("a line is typed, corrected and recalled as in a shell", () => {
   const editor = new LineEditor(() => {});
   const type = (keys: string) => {
     editor.begin("$ ");
-    const lines = keysOf(keys).map((key) => editor.take(key));
+    const lines = splitKeys(keys).map((key) => editor.take(key));
     return lines.at(-1);
   };
   const left = "\x1b[D";
@@ -28,7 +28,7 @@ test("a line that wraps is edited in place", () => {
   );
   const echoOf = (keys: string) => {
     shown = "";
-    for (const key of keysOf(keys)) editor.take(key);
+    for (const key of splitKeys(keys)) editor.take(key);
     return shown;
   };
   editor.begin("$ ");

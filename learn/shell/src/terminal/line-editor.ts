@@ -90,4 +90,4 @@ export class LineEditor {
 }
 
 /** Splits what a terminal sends into keys: escape sequences and single characters. */
-export const keysOf = (typed: string): string[] => typed.match(/\x1b\[[\d;]*[A-Za-z~]|\x1b.|[^\x00-\x1f\x7f\x1b]+|[\s\S]/g) ?? [];
+export const splitKeys = (typed: string): string[] => typed.match(/\x1b\[[\d;]*[A-Za-z~]|\x1b.|[^\x00-\x1f\x7f\x1b]+|[\s\S]/g) ?? [];

@@ -4,7 +4,7 @@
  */
 import { cloneJson } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
-import { type StructType, structOf } from "../schema/schema.ts";
+import { getStruct, type StructType } from "../schema/schema.ts";
 import type { Shape } from "../schema/shape.ts";
 import { addNulls, unsetNulls } from "../schema/unset.ts";
 import { memberShape } from "./typed.ts";
@@ -18,7 +18,7 @@ function isAffected(type: StructType): boolean {
   // Types can be recursive.
   affected.set(type, false);
   const found = [...type.fields.values()].some(({ ref }) => {
-    const inner = ref === undefined ? undefined : structOf(ref);
+    const inner = ref === undefined ? undefined : getStruct(ref);
     return inner && (unsetNulls(inner).length > 0 || isAffected(inner));
   });
   affected.set(type, found);

@@ -11,7 +11,7 @@ import { itemElement, memberShape } from "./typed.ts";
  * Returns a line for each of the first problems, such as `.spec.replicas: expected numeric (int or float), got string`.
  * @param allowsDuplicates whether several list items may have the same key
  */
-export function problemsOf(shape: Shape, value: unknown, allowsDuplicates = false): string[] {
+export function findProblems(shape: Shape, value: unknown, allowsDuplicates = false): string[] {
   const check = new Check(allowsDuplicates);
   check.value(shape, value, "");
   return check.problems;

@@ -4,7 +4,7 @@ import { hasSentDisabledFields, hasUnstoredInList, sentDisabledFields, sentNullB
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { type FieldSet, memberWith } from "./field-set.ts";
-import { isAtomic, isEmpty, itemElement, itemShape, memberOf, memberShape, unsetNulls } from "./typed.ts";
+import { getMember, isAtomic, isEmpty, itemElement, itemShape, memberShape, unsetNulls } from "./typed.ts";
 
 /** No field is in more than one of the sets. */
 export interface Comparison {
@@ -87,7 +87,7 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
   const children = new ChildDifferences();
   const visit = (name: string) => {
     const member = memberShape(shape, name);
-    const difference = member && differ(member, memberOf(shape, before, name), memberOf(shape, after, name));
+    const difference = member && differ(member, getMember(shape, before, name), getMember(shape, after, name));
     if (difference) children.add(`f:${name}`, difference);
   };
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);

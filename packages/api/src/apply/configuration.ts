@@ -6,7 +6,7 @@ import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { apiError } from "../status.ts";
 import type { KubeObject } from "../types.ts";
-import { problemsOf, problemText } from "./check.ts";
+import { findProblems, problemText } from "./check.ts";
 import { mergeApplied } from "./merge.ts";
 import { isAtomic, kindShape, memberShape } from "./typed.ts";
 
@@ -19,7 +19,7 @@ export function mergeConfiguration(def: ResourceDefinition, live: KubeObject, co
   const shape = kindShape(def);
   const given = { ...configuration, apiVersion: live.apiVersion, kind: live.kind };
   const reject = (problem: string) => apiError("Invalid", `failed to convert patch object to typed object: ${problem}`);
-  const problems = problemsOf(shape, given);
+  const problems = findProblems(shape, given);
   if (problems.length > 0) throw reject(problemText(problems));
   const atomic = atomicPaths(shape, given, "");
   if (atomic.length > 0) throw new Error(`invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomic.join(", ")}`);

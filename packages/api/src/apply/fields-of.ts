@@ -5,7 +5,7 @@ import { type FieldSet, isEmptySet, memberWith } from "./field-set.ts";
 import { isAtomic, isEmpty, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 
 /** Returns the paths of all fields in the value, which is an object of this shape. */
-export const fieldsOf = (shape: Shape, value: unknown): FieldSet => childFields(shape, value) ?? {};
+export const collectFieldPaths = (shape: Shape, value: unknown): FieldSet => childFields(shape, value) ?? {};
 
 /** Returns the subtree for a value: {} if it is atomic, undefined if it has no children. */
 function childFields(shape: Shape, value: unknown): FieldSet | undefined {

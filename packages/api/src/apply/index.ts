@@ -13,7 +13,7 @@ import { cloneJson, jsonEqual } from "../json-equal.ts";
 import { deeplySorted } from "../patch/go-order.ts";
 import { orderRaw } from "../patch/raw-order.ts";
 import { emptyStruct } from "../schema/conform.ts";
-import { structOf } from "../schema/schema.ts";
+import { getStruct } from "../schema/schema.ts";
 import { apiError } from "../status.ts";
 import { withoutUnset } from "../stored-form.ts";
 import type { KubeObject } from "../types.ts";
@@ -21,16 +21,16 @@ import { withAtomicNulls } from "./atomic-nulls.ts";
 import { type Comparison, compare, withoutUnsetNulls } from "./compare.ts";
 import { conflictError, type FieldConflict } from "./conflicts.ts";
 import { difference, type FieldSet, intersection, isEmptySet, union } from "./field-set.ts";
-import { fieldsOf } from "./fields-of.ts";
+import { collectFieldPaths } from "./fields-of.ts";
 import { lastAppliedFields, updateLastApplied } from "./last-applied.ts";
 import {
   capUpdaters,
   fieldsOfAll,
   isEntry,
   isSame,
+  listManagers,
   type ManagerEntry,
   type ManagerId,
-  managersOf,
   withManager,
   writeManagers,
 } from "./managers.ts";
@@ -98,7 +98,7 @@ export type ChangesByVersion = ReadonlyMap<string, Comparison>;
 
 export function startApply(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest, parsed = readApplied(request)) {
   const { tree, duplicates } = parsed;
-  if (live !== undefined && managersOf(live).length === 0) checkOwnable(def, live, true);
+  if (live !== undefined && listManagers(live).length === 0) checkOwnable(def, live, true);
   const configuration = readConfiguration(def, live, tree);
   if (live !== undefined) checkOwnable(def, live);
   const shape = kindShape(def);
@@ -107,7 +107,7 @@ export function startApply(def: ResourceDefinition, live: KubeObject | undefined
   const before = live === undefined ? [] : managersBefore(def, live, request);
   const others = before.filter((entry) => !isSame(entry, id));
   const last = before.find((entry) => isSame(entry, id));
-  const given = within(def, request.subresource, fieldsOf(shape, configuration));
+  const given = within(def, request.subresource, collectFieldPaths(shape, configuration));
   const merged = mergeApplied(shape, stored, configuration) as KubeObject;
   return { def, live, request, duplicates, configuration, shape, id, stored, others, last, given, merged };
 }
@@ -195,7 +195,7 @@ function managerId(def: ResourceDefinition, operation: "Apply" | "Update", manag
 }
 
 const emptyObject = (def: ResourceDefinition): KubeObject =>
-  ({ ...(def.custom ? {} : emptyStruct(structOf(def.schema))), metadata: {} }) as KubeObject;
+  ({ ...(def.custom ? {} : emptyStruct(getStruct(def.schema))), metadata: {} }) as KubeObject;
 
 export function withoutManagers(object: KubeObject): KubeObject {
   const { managedFields: _, ...metadata } = object.metadata;
@@ -238,7 +238,7 @@ function disown(entries: readonly ManagerEntry[], { added, modified, removed }: 
 
 /** Gives an object without managed fields one manager, "before-first-apply", which owns all of its fields. */
 function managersBefore(def: ResourceDefinition, live: KubeObject, { subresource, nowMs }: ApplyRequest): ManagerEntry[] {
-  const known = managersOf(live);
+  const known = listManagers(live);
   if (known.length > 0) return known;
   const { added, modified } = compare(kindShape(def), emptyObject(def), withoutManagers(live));
   const fields = within(def, subresource, difference(union(added, modified), UNOWNED));
@@ -251,10 +251,10 @@ function managersBefore(def: ResourceDefinition, live: KubeObject, { subresource
  */
 export function managersGiven(obj: KubeObject, old: KubeObject | undefined, subresource: string | undefined): ManagerEntry[] {
   const given = obj.metadata.managedFields as Partial<ManagerEntry>[] | undefined;
-  if (subresource !== undefined || given === undefined) return managersOf(old);
+  if (subresource !== undefined || given === undefined) return listManagers(old);
   if (given.length === 0 || (hasLength(given, 1) && Object.keys(given[0]).length === 0)) return [];
-  if (!given.every(isEntry)) return managersOf(old);
-  return managersOf(obj).map((entry) => (entry.fieldsV1 ? entry : { ...entry, fieldsV1: {} }));
+  if (!given.every(isEntry)) return listManagers(old);
+  return listManagers(obj).map((entry) => (entry.fieldsV1 ? entry : { ...entry, fieldsV1: {} }));
 }
 
 const hasStatus = (def: ResourceDefinition): boolean => def.subresources.some(({ style }) => style === "status");

@@ -12,10 +12,10 @@ import { deeplySorted } from "../patch/go-order.ts";
 import { DecodeError, isObject } from "../schema/conform.ts";
 import { isApiError } from "../status.ts";
 import type { KubeObject } from "../types.ts";
-import { problemsOf } from "./check.ts";
+import { findProblems } from "./check.ts";
 import { compare } from "./compare.ts";
 import { difference, type FieldSet, union } from "./field-set.ts";
-import { fieldsOf } from "./fields-of.ts";
+import { collectFieldPaths } from "./fields-of.ts";
 import { kindShape } from "./typed.ts";
 
 const ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";
@@ -25,9 +25,9 @@ export function lastAppliedFields(def: ResourceDefinition, live: KubeObject): Fi
   const configuration = parsed(live.metadata.annotations?.[ANNOTATION]);
   const shape = kindShape(def);
   if (!isObject(configuration) || configuration["apiVersion"] !== groupVersion(def.group, def.version)) return {};
-  if (problemsOf(shape, configuration).length > 0) return {};
+  if (findProblems(shape, configuration).length > 0) return {};
   const { added, modified, removed } = compare(shape, configuration, live);
-  return difference(fieldsOf(shape, configuration), union(union(added, modified), removed));
+  return difference(collectFieldPaths(shape, configuration), union(union(added, modified), removed));
 }
 
 /** Keeps the annotation up to date, if the object has one. Otherwise the next client-side apply would undo what was applied here. */

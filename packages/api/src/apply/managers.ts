@@ -20,7 +20,7 @@ export type ManagerId = Pick<ManagerEntry, "manager" | "operation" | "apiVersion
  * Returns the object's managedFields entries. Among duplicates for the same manager and operation, the last wins. The entries aren't
  * copied, so callers must not mutate them.
  */
-export function managersOf(obj: KubeObject | undefined): ManagerEntry[] {
+export function listManagers(obj: KubeObject | undefined): ManagerEntry[] {
   const entries = (obj?.metadata.managedFields ?? []) as ManagerEntry[];
   if (entries.length <= MAX_PAIRWISE)
     return entries.filter((entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)));

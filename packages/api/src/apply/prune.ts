@@ -2,7 +2,7 @@
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { difference, type FieldSet, intersection, memberWith, relation, SELF, union } from "./field-set.ts";
-import { fieldsOf } from "./fields-of.ts";
+import { collectFieldPaths } from "./fields-of.ts";
 import { isAtomic, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 
 /**
@@ -33,7 +33,7 @@ export function withoutAbandoned(shape: Shape, merged: unknown, left: unknown, l
   return without(shape, merged, intersection(difference(all, namedFields(shape, left)), withNamedParents(shape, last)));
 }
 
-const namedFields = (shape: Shape, value: unknown): FieldSet => withNamedParents(shape, fieldsOf(shape, value));
+const namedFields = (shape: Shape, value: unknown): FieldSet => withNamedParents(shape, collectFieldPaths(shape, value));
 
 /** Adds each declared field that has something below it. So an object can be removed together with its last field. */
 function withNamedParents(shape: Shape, set: FieldSet): FieldSet {

@@ -6,7 +6,7 @@ import { asConverterError } from "../patch/go-format.ts";
 import { isObject } from "../schema/conform.ts";
 import { type ApiError, apiError, errorWithoutReason } from "../status.ts";
 import type { KubeObject } from "../types.ts";
-import { problemsOf, problemText } from "./check.ts";
+import { findProblems, problemText } from "./check.ts";
 import { kindShape } from "./typed.ts";
 
 /** Checks an applied configuration against the schema. Fields keep the values that the client sent, since defaults have no owner. */
@@ -21,7 +21,7 @@ export function readConfiguration(def: ResourceDefinition, live: KubeObject | un
   const { metadata } = tree;
   if (isObject(metadata) && metadata["managedFields"] !== undefined && metadata["managedFields"] !== null)
     throw apiError("BadRequest", "metadata.managedFields must be nil");
-  const problems = problemsOf(kindShape(def), tree);
+  const problems = findProblems(kindShape(def), tree);
   if (problems.length > 0) throw errorWithoutReason(`failed to create typed patch object (${nameOf(def, tree)}): ${problemText(problems)}`);
   if (live !== undefined) {
     const { namespace = "", name = "" } = live.metadata;
@@ -36,7 +36,7 @@ export function readConfiguration(def: ResourceDefinition, live: KubeObject | un
  * @param isFirst whether the object has no managed fields yet
  */
 export function checkOwnable(def: ResourceDefinition, live: KubeObject, isFirst = false): void {
-  const problems = problemsOf(kindShape(def), live, true);
+  const problems = findProblems(kindShape(def), live, true);
   if (problems.length === 0) return;
   const object = nameOf(def, live as never);
   const first = `failed to create manager for existing fields: failed to convert new object (${object}) to smd typed`;

@@ -6,7 +6,7 @@ import { groupVersion } from "../decode.ts";
 import type { ResourceDefinition } from "../definition.ts";
 import type { KubeObject } from "../types.ts";
 import { difference, type FieldSet, hasPath, isEmptySet } from "./field-set.ts";
-import { isSame, type ManagerEntry, managersOf, writeManagers } from "./managers.ts";
+import { isSame, listManagers, type ManagerEntry, writeManagers } from "./managers.ts";
 
 const SCALE_VERSION = "autoscaling/v1";
 const IN_SCALE = ["spec", "replicas"];
@@ -23,7 +23,7 @@ function ownedPath({ scale, versions }: ResourceDefinition, { apiVersion, fields
 /** Returns the Scale of the object, with those of its managers that own the number of replicas. */
 export function scaleWithManagers(def: ResourceDefinition, object: KubeObject): KubeObject {
   const scale = def.scale!.get(object);
-  const owners = managersOf(object).filter((entry) => ownedPath(def, entry));
+  const owners = listManagers(object).filter((entry) => ownedPath(def, entry));
   const entries = owners.map((owner) => ({ ...owner, apiVersion: SCALE_VERSION, fieldsV1: setOf(IN_SCALE) }));
   writeManagers(scale, entries);
   return scale;
@@ -35,8 +35,8 @@ export function scaleWithManagers(def: ResourceDefinition, object: KubeObject): 
  */
 export function writeScale(def: ResourceDefinition, object: KubeObject, changed: KubeObject): void {
   const { path } = def.scale!;
-  const owners = managersOf(changed).filter(({ fieldsV1 }) => hasPath(fieldsV1, elements(IN_SCALE)));
-  const kept: ManagerEntry[] = managersOf(object).flatMap((entry) => {
+  const owners = listManagers(changed).filter(({ fieldsV1 }) => hasPath(fieldsV1, elements(IN_SCALE)));
+  const kept: ManagerEntry[] = listManagers(object).flatMap((entry) => {
     if (def.versions && !def.versions.find(entry.apiVersion)) return [];
     const owned = ownedPath(def, entry);
     if (!owned) return [entry];

@@ -1,7 +1,7 @@
 /** Determines which values server-side apply treats as atomic, and which are granular and can have several managers. */
 import type { ResourceDefinition } from "../definition.ts";
 import { isObject } from "../schema/conform.ts";
-import { type Field, findStruct, type Scalar, type StructType, structOf, zeroOf } from "../schema/schema.ts";
+import { type Field, findStruct, getStruct, getZero, type Scalar, type StructType } from "../schema/schema.ts";
 import type { ScalarShape, Shape } from "../schema/shape.ts";
 import { unsetNulls as nullsOf, unsetValue } from "../schema/unset.ts";
 import { isEmptySet } from "./field-set.ts";
@@ -24,7 +24,7 @@ const FIELD_SET: Shape = { kind: "map", item: RAW, atomic: true };
 /** Fields never change, so each gets its shape once. */
 const shapes = new WeakMap<Field, Shape>();
 
-export function shapeOf(field: Field): Shape {
+export function getShape(field: Field): Shape {
   let shape = shapes.get(field);
   if (!shape) shapes.set(field, (shape = makeShape(field)));
   return shape;
@@ -48,7 +48,7 @@ function makeShape(field: Field): Shape {
 }
 
 /** A required key that is missing counts as empty, since upstream's OpenAPI document gives it that default. */
-const keyDefault = (field: Field | undefined): unknown => field && (field.defaultValue ?? (field.omitEmpty ? undefined : zeroOf(field)));
+const keyDefault = (field: Field | undefined): unknown => field && (field.defaultValue ?? (field.omitEmpty ? undefined : getZero(field)));
 
 function elementShape({ scalar }: Field, type: StructType | undefined): Shape {
   if (type) return { kind: "struct", type, atomic: type.atomic };
@@ -60,21 +60,21 @@ const kinds = new WeakMap<StructType, Shape>();
 
 export function kindShape(def: ResourceDefinition): Shape {
   if (def.custom) return def.custom.shape;
-  const type = structOf(def.schema);
+  const type = getStruct(def.schema);
   let shape = kinds.get(type);
   if (!shape) kinds.set(type, (shape = { kind: "struct", type, atomic: false }));
   return shape;
 }
 
 /** Returns the shape of metadata. It is the same in all kinds, also in custom ones. */
-export const metadataShape = (): Shape => ({ kind: "struct", type: structOf("meta/v1.ObjectMeta"), atomic: false });
+export const metadataShape = (): Shape => ({ kind: "struct", type: getStruct("meta/v1.ObjectMeta"), atomic: false });
 
 /** Returns the shape of a member, or undefined if the schema has no such member. */
 export function memberShape(shape: Shape, name: string): Shape | undefined {
   switch (shape.kind) {
     case "struct": {
       const field = shape.type.fields.get(name);
-      return field && shapeOf(field);
+      return field && getShape(field);
     }
     case "custom":
       return shape.member(name);
@@ -102,7 +102,7 @@ export function isAtomic(shape: Shape, value: unknown): boolean {
  * Returns a field of a stored object. If it is absent, returns the zero value that Go serializes, or undefined if Go omits it (pointers and
  * omitempty). Such a value has no owner until it is changed.
  */
-export function memberOf(shape: Shape, value: unknown, name: string): unknown {
+export function getMember(shape: Shape, value: unknown, name: string): unknown {
   if (!isObject(value)) return undefined;
   if (value[name] !== undefined) return value[name];
   if (shape.kind === "custom") return name === "metadata" ? {} : undefined;

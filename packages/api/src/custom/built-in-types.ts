@@ -1,6 +1,6 @@
 /** Lets the schema of a configuration file contain types of the Kubernetes API, such as a container, without repeating their fields. */
 import { isObject } from "../schema/conform.ts";
-import { type Field, type Scalar, type StructType, structOf } from "../schema/schema.ts";
+import { type Field, getStruct, type Scalar, type StructType } from "../schema/schema.ts";
 import type { JsonSchema } from "./structural.ts";
 
 /** A symbol, so that it isn't serialized if the schema is also part of a CustomResourceDefinition. */
@@ -19,7 +19,7 @@ export function expandBuiltInTypes(schema: JsonSchema): JsonSchema {
   const name: unknown = Reflect.get(schema, TYPE_NAME);
   if (typeof name !== "string") return mapMembers(schema, expandBuiltInTypes);
   const { [PRESERVE]: _, ...own } = schema;
-  return { ...own, ...structSchema(structOf(name)) };
+  return { ...own, ...structSchema(getStruct(name)) };
 }
 
 /** Returns a copy in which the schemas of the properties, map values and list items are replaced. */
@@ -64,7 +64,7 @@ function fieldSchema(field: Field): JsonSchema {
 }
 
 function elementSchema({ ref, scalar }: Field): JsonSchema {
-  if (ref !== undefined) return structSchema(structOf(ref));
+  if (ref !== undefined) return structSchema(getStruct(ref));
   const type = scalar && JSON_TYPES[scalar];
   return type ? { type } : { [PRESERVE]: true };
 }

@@ -25,7 +25,7 @@ const AGE: PrinterColumn = {
 };
 
 /** Returns the columns before the first one whose path fails to parse. Upstream drops the later ones too. */
-export function columnsOf(columns: readonly PrinterColumn[] | undefined): TableColumn<KubeObject>[] {
+export function getColumns(columns: readonly PrinterColumn[] | undefined): TableColumn<KubeObject>[] {
   const tableColumns = [nameColumn<KubeObject>()];
   for (const column of columns && columns.length > 0 ? columns : [AGE]) {
     try {

@@ -3,7 +3,7 @@ import { FieldErrors } from "../field-error.ts";
 import { KUBERNETES_YAML } from "../yaml.ts";
 import { expandBuiltInTypes } from "./built-in-types.ts";
 import { defaultObject, pruneObject } from "./prune.ts";
-import { type JsonSchema, structuralOf } from "./structural.ts";
+import { buildStructural, type JsonSchema } from "./structural.ts";
 import { reportUnknownFields } from "./unknown-fields.ts";
 import { validateValue } from "./validate.ts";
 
@@ -29,7 +29,7 @@ export function readConfigFile<T>(text: string, schema: JsonSchema, what: string
   const document = parseObject(text, errors);
   if (document) {
     const complete = expandBuiltInTypes(schema);
-    const structural = structuralOf(complete);
+    const structural = buildStructural(complete);
     reportUnknownFields(structural, document, "", errors);
     pruneObject(structural, document); // also removes nulls
     defaultObject(structural, document);

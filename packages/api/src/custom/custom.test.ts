@@ -6,13 +6,13 @@ import type { KubeObject } from "../types.ts";
 import { customDefinitions } from "./definition.ts";
 import { parseJsonPath } from "./jsonpath.ts";
 import { defaultObject, pruneObject } from "./prune.ts";
-import { type JsonSchema, structuralOf } from "./structural.ts";
-import { crdOf, deps, texts } from "./testing/crd.ts";
+import { buildStructural, type JsonSchema } from "./structural.ts";
+import { createCrd, deps, texts } from "./testing/crd.ts";
 
 import { validateCrdSchemas } from "./validate-schema.ts";
 
 test("pruning keeps what the schema knows or preserves; defaults fill what is missing or null", () => {
-  const schema = structuralOf({
+  const schema = buildStructural({
     type: "object",
     properties: {
       spec: {
@@ -147,7 +147,7 @@ test("non-structural schemas are rejected", () => {
     ],
   ] as [JsonSchema, ...string[]][]) {
     const errors = new fieldErrors.FieldErrors();
-    validateCrdSchemas(crdOf(schema), errors);
+    validateCrdSchemas(createCrd(schema), errors);
     assert.deepEqual(texts(errors), expected, JSON.stringify(schema));
   }
 });
@@ -204,7 +204,7 @@ test("list and map types must fit the schemas of the items", () => {
     ],
   ] as [JsonSchema, ...string[]][]) {
     const errors = new fieldErrors.FieldErrors();
-    validateCrdSchemas(crdOf({ type: "object", properties: { l: schema } }), errors);
+    validateCrdSchemas(createCrd({ type: "object", properties: { l: schema } }), errors);
     assert.deepEqual(
       texts(errors).map((one) => one.replace(`${at}.`, "")),
       expected,
@@ -245,7 +245,7 @@ const anySchema = schemasOf(schemasOf(schemasOf(fc.constant({ type: "string" }))
 test("no schema or object causes an unexpected error, and pruning and defaulting are idempotent", () => {
   fc.assert(
     fc.property(anySchema, fc.jsonValue({ maxDepth: 4 }), (schema, spec) => {
-      const crd = crdOf({ type: "object", properties: { spec: schema } });
+      const crd = createCrd({ type: "object", properties: { spec: schema } });
       validateCrdSchemas(crd, new fieldErrors.FieldErrors());
       const [def] = customDefinitions(crd, deps);
       const object = { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" }, spec } as KubeObject;

@@ -8,7 +8,7 @@ import { resourceType } from "../resource-type.ts";
 import type { Shape } from "../schema/shape.ts";
 import type { KubeObject } from "../types.ts";
 import { compareVersions } from "../versions.ts";
-import { columnsOf } from "./columns.ts";
+import { getColumns } from "./columns.ts";
 import type { CrdVersion, CustomResourceDefinition } from "./crd.ts";
 import { validateEmbedded } from "./embedded.ts";
 import { simplePath } from "./jsonpath.ts";
@@ -18,8 +18,8 @@ import { defaultObject, pruneObject } from "./prune.ts";
 import { type ScalePaths, scaleView, validateScale, validateScaleStatus } from "./scale.ts";
 import { selectableFields } from "./selectable-fields.ts";
 import { customShape } from "./shape.ts";
-import { type Convert, storageOf } from "./storage.ts";
-import { type JsonSchema, type Structural, structuralOf } from "./structural.ts";
+import { type Convert, createStorageView } from "./storage.ts";
+import { buildStructural, type JsonSchema, type Structural } from "./structural.ts";
 import { validatePart, validateValue } from "./validate.ts";
 
 /**
@@ -71,7 +71,7 @@ class LazySchema implements KindVersion {
 
   private build() {
     if (!this.built) {
-      const schema = structuralOf(this.source);
+      const schema = buildStructural(this.source);
       this.built = { schema, rules: this.deps.rules(schema) };
     }
     return this.built;
@@ -109,13 +109,13 @@ function customDefinition(
     shortNames: names.shortNames ?? [],
     categories: names.categories ?? [],
     verbs: ALL_VERBS,
-    storage: storageOf(crd, version.name, (apiVersion = "") => schemas.get(apiVersion)?.schema, webhook),
+    storage: createStorageView(crd, version.name, (apiVersion = "") => schemas.get(apiVersion)?.schema, webhook),
     subresources: [
       ...(hasStatus ? [statusOnlySubresource<KubeObject>(names.kind, statusStrategy(lazy))] : []),
       ...(scale ? [scaleSubresource<KubeObject>()] : []),
     ],
     ...(scale ? { scale: scaleView(scale) } : {}),
-    table: columnsOf(version.additionalPrinterColumns as Parameters<typeof columnsOf>[0]),
+    table: getColumns(version.additionalPrinterColumns as Parameters<typeof getColumns>[0]),
     defaults: (obj) => defaultObject(lazy.schema, obj),
     ...(version.deprecated ? { deprecation: version.deprecationWarning || deprecationOf(crd, version.name) } : {}),
     strategy: strategyOf(lazy, hasStatus),

@@ -5,9 +5,9 @@ import { cloneJson } from "../json-equal.ts";
 import { validateMeta } from "../meta/validate.ts";
 import { dns1035LabelErrors, pathSegmentErrors } from "../names.ts";
 import { conform, DecodeError, isObject } from "../schema/conform.ts";
-import { structOf } from "../schema/schema.ts";
+import { getStruct } from "../schema/schema.ts";
 import type { ObjectMeta } from "../types.ts";
-import { memberOf, memberPath, type Structural } from "./structural.ts";
+import { getMember, memberPath, type Structural } from "./structural.ts";
 
 export function validateEmbedded(schema: Structural, value: unknown, path: string, errors: FieldErrors): void {
   if (Array.isArray(value)) {
@@ -15,7 +15,7 @@ export function validateEmbedded(schema: Structural, value: unknown, path: strin
   } else if (isObject(value)) {
     if (schema.embedded) validateResource(value, path, errors);
     for (const name of Object.keys(value)) {
-      const member = memberOf(schema, name);
+      const member = getMember(schema, name);
       if (member) validateEmbedded(member, value[name], memberPath(schema, path, name), errors);
     }
   }
@@ -41,7 +41,7 @@ function decodeMetadata(metadata: unknown, field: string, errors: FieldErrors): 
   try {
     const copy = cloneJson(metadata);
     if (!isObject(copy)) throw new DecodeError(`json: cannot unmarshal ${goKind(copy)} into Go value of type v1.ObjectMeta`);
-    conform(structOf("meta/v1.ObjectMeta"), copy);
+    conform(getStruct("meta/v1.ObjectMeta"), copy);
     return copy as ObjectMeta;
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;

@@ -10,10 +10,10 @@ import { applyPatch } from "../patch/index.ts";
 import { toTable } from "../table.ts";
 import type { KubeObject } from "../types.ts";
 import { customDefinitions } from "./definition.ts";
-import { crdOf, deps } from "./testing/crd.ts";
+import { createCrd, deps } from "./testing/crd.ts";
 
 const free = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
-const crd = crdOf({ type: "object", properties: { spec: { ...free, properties: { count: { type: "integer", format: "int64" } } } } });
+const crd = createCrd({ type: "object", properties: { spec: { ...free, properties: { count: { type: "integer", format: "int64" } } } } });
 crd.spec.versions[0]!.additionalPrinterColumns = [{ name: "Count", type: "integer", jsonPath: ".spec.count" }];
 const [things] = customDefinitions(crd, deps);
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -1,7 +1,7 @@
 /** Validates that lists with x-kubernetes-list-type set or map have no duplicates. */
 import type { FieldErrors } from "../field-error.ts";
 import { isObject } from "../schema/conform.ts";
-import { memberOf, memberPath, type Structural } from "./structural.ts";
+import { getMember, memberPath, type Structural } from "./structural.ts";
 
 export function validateLists(schema: Structural, value: unknown, path: string, errors: FieldErrors): void {
   if (Array.isArray(value)) {
@@ -9,7 +9,7 @@ export function validateLists(schema: Structural, value: unknown, path: string, 
     if (schema.items) for (const [index, item] of value.entries()) validateLists(schema.items, item, `${path}[${index}]`, errors);
   } else if (isObject(value)) {
     for (const name of Object.keys(value)) {
-      const member = memberOf(schema, name);
+      const member = getMember(schema, name);
       if (member) validateLists(member, value[name], memberPath(schema, path, name), errors);
     }
   }

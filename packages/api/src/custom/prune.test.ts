@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultObject, pruneObject } from "./prune.ts";
-import { type JsonSchema, structuralOf } from "./structural.ts";
+import { buildStructural, type JsonSchema } from "./structural.ts";
 
 const PRESERVE = { "x-kubernetes-preserve-unknown-fields": true };
 const EMBEDDED = { "x-kubernetes-embedded-resource": true };
@@ -85,7 +85,7 @@ const DEFAULTING: Row[] = [
 
 for (const [what, schema, sent, stored] of [...PRUNING, ...DEFAULTING]) {
   test(what, () => {
-    const structural = structuralOf(object({ spec: schema }));
+    const structural = buildStructural(object({ spec: schema }));
     const resource = { metadata: { name: "n" }, spec: structuredClone(sent) };
     pruneObject(structural, resource);
     defaultObject(structural, resource);

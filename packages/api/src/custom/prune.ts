@@ -4,8 +4,8 @@ import { goKind } from "../decode/json.ts";
 import { cloneJson, setMember } from "../json-equal.ts";
 import { MAX_DEPTH, MAX_PROBLEMS } from "../limits.ts";
 import { type ConformResult, conform, DecodeError, isObject, pathText } from "../schema/conform.ts";
-import { structOf } from "../schema/schema.ts";
-import { memberOf, type Structural } from "./structural.ts";
+import { getStruct } from "../schema/schema.ts";
+import { getMember, type Structural } from "./structural.ts";
 
 /** Fields that every object has, whether the schema names them or not. */
 export const TYPE_FIELDS = new Set(["apiVersion", "kind", "metadata"]);
@@ -57,7 +57,7 @@ class Pruner implements ConformResult {
     else if (metadata !== undefined) {
       if (!isObject(metadata))
         throw new DecodeError(`json: cannot unmarshal ${goKind(metadata)} into Go struct field .metadata of type v1.ObjectMeta`);
-      const { unknown, keys } = conform(structOf("meta/v1.ObjectMeta"), metadata);
+      const { unknown, keys } = conform(getStruct("meta/v1.ObjectMeta"), metadata);
       this.keys += keys;
       const group = this.path.length === 0 ? 0 : 2;
       for (const field of unknown) if (this.found[group].length < MAX_PROBLEMS) this.record([...this.path, "metadata", field], group);
@@ -73,7 +73,7 @@ class Pruner implements ConformResult {
       this.keys++;
       if (isResource && TYPE_FIELDS.has(name)) continue;
       this.path.push(name);
-      const member = schema && memberOf(schema, name);
+      const member = schema && getMember(schema, name);
       if (!this.keepsNulls && tree[name] === null && member && !member.nullable && member.defaultValue === undefined) delete tree[name];
       else if (member || schema?.additional !== undefined) this.value(member, tree[name], false);
       else {
@@ -138,7 +138,7 @@ export function defaultObject(schema: Structural, value: unknown): void {
       if (current === undefined || (current === null && !member.nullable)) setMember(value, name, cloneJson(member.defaultValue));
     }
     for (const name of Object.keys(value)) {
-      const member = memberOf(schema, name);
+      const member = getMember(schema, name);
       if (!member) continue;
       if (value[name] === null && !member.nullable && member.defaultValue !== undefined) value[name] = cloneJson(member.defaultValue);
       defaultObject(member, value[name]);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FieldErrors } from "../field-error.ts";
 import type { KubeObject } from "../types.ts";
 import { customDefinitions } from "./definition.ts";
-import { crdOf, deps, texts } from "./testing/crd.ts";
+import { createCrd, deps, texts } from "./testing/crd.ts";
 
 test("ratcheting allows unchanged invalid values, but no new ones", () => {
   const name = { type: "string", maxLength: 3 };
@@ -11,7 +11,7 @@ test("ratcheting allows unchanged invalid values, but no new ones", () => {
   const byName = { type: "array", items, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
   const properties = { n: { type: "integer", format: "int32" }, name, byName, texts: { type: "array", items: name } };
   const spec = { type: "object", properties };
-  const [definition] = customDefinitions(crdOf({ type: "object", properties: { spec } }), deps);
+  const [definition] = customDefinitions(createCrd({ type: "object", properties: { spec } }), deps);
   const thing = (fields: object) => ({ apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "x" }, spec: fields }) as KubeObject;
   const update = (old: object, next: object): string[] => {
     const errors = new FieldErrors();
@@ -42,7 +42,7 @@ test("ratcheting allows unchanged invalid values, but no new ones", () => {
 
 /** Returns the errors of an update that changes the spec from `old` to `next`. */
 function updateErrors(properties: object, old: object, next: object): string[] {
-  const [definition] = customDefinitions(crdOf({ type: "object", properties: { spec: { type: "object", properties } } }), deps);
+  const [definition] = customDefinitions(createCrd({ type: "object", properties: { spec: { type: "object", properties } } }), deps);
   const errors = new FieldErrors();
   const thing = (spec: object) => ({ metadata: { name: "x" }, spec }) as KubeObject;
   definition!.strategy.validateUpdate!(thing(next), thing(old), errors, {} as never);
@@ -70,7 +70,7 @@ test("an unchanged value may fail anyOf, and a list of type map is unchanged in 
 test("rules run unless there is a blocking validation error", () => {
   const rules = () => (_: unknown, __: unknown, errors: FieldErrors) => errors.invalid("spec", 1, "rule");
   const spec = { type: "object", properties: { n: { type: "integer", minimum: 1 } } };
-  const [definition] = customDefinitions(crdOf({ type: "object", properties: { spec } }), { ...deps, rules });
+  const [definition] = customDefinitions(createCrd({ type: "object", properties: { spec } }), { ...deps, rules });
   const problems = (n: unknown): string[] => {
     const errors = new FieldErrors();
     definition!.strategy.validateCreate!({ metadata: {}, spec: { n } } as KubeObject, errors);

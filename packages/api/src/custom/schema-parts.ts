@@ -12,4 +12,4 @@ export const list = (items: JsonSchema): JsonSchema => ({ type: "array", items }
 /** A string enum. */
 export const choice = (...values: string[]): JsonSchema => ({ type: "string", enum: values });
 /** Adds a field's description, which `kubectl explain` and the generated reference pages show. It may contain Markdown. */
-export const described = (description: string, schema: JsonSchema): JsonSchema => ({ ...schema, description });
+export const withDescription = (description: string, schema: JsonSchema): JsonSchema => ({ ...schema, description });

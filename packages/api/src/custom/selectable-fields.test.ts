@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { FieldErrors } from "../field-error.ts";
 import type { CustomResourceDefinition } from "./crd.ts";
 import { formatWarnings } from "./format-warnings.ts";
-import { crdOf, texts } from "./testing/crd.ts";
+import { createCrd, texts } from "./testing/crd.ts";
 import { validateCrdSchemas } from "./validate-schema.ts";
 
 const withSpec = (properties: object, version: object = {}): CustomResourceDefinition => {
-  const crd = crdOf({ type: "object", properties: { spec: { type: "object", properties } } });
+  const crd = createCrd({ type: "object", properties: { spec: { type: "object", properties } } });
   Object.assign(crd.spec.versions[0]!, version);
   return crd;
 };

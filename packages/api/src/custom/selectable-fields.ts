@@ -4,7 +4,7 @@ import { isObject } from "../schema/conform.ts";
 import type { KubeObject } from "../types.ts";
 import type { CrdVersion } from "./crd.ts";
 import { readPath } from "./jsonpath.ts";
-import { memberOf, type Structural } from "./structural.ts";
+import { getMember, type Structural } from "./structural.ts";
 
 const MAX_FIELDS = 8;
 const TYPES = new Set(["string", "boolean", "integer"]);
@@ -16,7 +16,7 @@ function resolvePath(schema: Structural, path: string): { names: string[]; found
   if (/[[\]]/.test(path)) return "array notation is not allowed";
   if (names.some((name) => name === "")) return "unexpected end of JSON path";
   let found: Structural | undefined = schema;
-  for (const name of names) found = found && memberOf(found, name);
+  for (const name of names) found = found && getMember(found, name);
   return found ? { names, found } : "does not refer to a valid field";
 }
 

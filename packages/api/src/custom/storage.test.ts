@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { KubeObject } from "../types.ts";
 import type { CustomResourceDefinition } from "./crd.ts";
 import { customDefinitions } from "./definition.ts";
-import { crdOf, deps } from "./testing/crd.ts";
+import { createCrd, deps } from "./testing/crd.ts";
 
 const version = (name: string) => {
   const properties = { both: { type: "integer" }, [name]: { type: "integer", default: 7 } };
@@ -13,7 +13,7 @@ const thing = (name: string, fields: object) => ({ apiVersion: `example.com/${na
 
 /** Returns how the version v2 is stored as v1. */
 function storageOfV2(strategy: string, convert: (objects: readonly KubeObject[]) => Promise<readonly KubeObject[]> = deps.converter()) {
-  const crd = crdOf({});
+  const crd = createCrd({});
   const spec = { ...crd.spec, versions: [version("v1"), version("v2")], conversion: { strategy } };
   return customDefinitions({ ...crd, spec } as CustomResourceDefinition, { ...deps, converter: () => convert })[1]!.storage!;
 }

@@ -20,7 +20,7 @@ export type Convert = NonNullable<StorageView["convert"]>;
 export type SchemaOf = (apiVersion: string | undefined) => Structural | undefined;
 
 /** @param webhook converts objects if the definition has a webhook. Otherwise only their apiVersion changes */
-export function storageOf(
+export function createStorageView(
   { spec }: CustomResourceDefinition,
   version: string,
   schemaOf: SchemaOf,

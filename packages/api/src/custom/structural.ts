@@ -40,13 +40,13 @@ export interface Structural {
 
 const NONE: ReadonlyMap<string, Structural> = new Map();
 
-export function structuralOf(source: JsonSchema): Structural {
+export function buildStructural(source: JsonSchema): Structural {
   const properties = isObject(source["properties"])
-    ? new Map(Object.entries(source["properties"]).map(([name, schema]) => [name, structuralOf(schema as JsonSchema)]))
+    ? new Map(Object.entries(source["properties"]).map(([name, schema]) => [name, buildStructural(schema as JsonSchema)]))
     : NONE;
   const { additionalProperties } = source;
-  const additional = isObject(additionalProperties) ? structuralOf(additionalProperties) : (additionalProperties as boolean | undefined);
-  const items = isObject(source["items"]) ? structuralOf(source["items"]) : undefined;
+  const additional = isObject(additionalProperties) ? buildStructural(additionalProperties) : (additionalProperties as boolean | undefined);
+  const items = isObject(source["items"]) ? buildStructural(source["items"]) : undefined;
   const inner = [...properties.values(), ...(typeof additional === "object" ? [additional] : []), ...(items ? [items] : [])];
   return {
     type: source["type"] ?? "",
@@ -69,7 +69,7 @@ export function structuralOf(source: JsonSchema): Structural {
 }
 
 /** Returns the schema of an object's member, or undefined if there is none. */
-export function memberOf(schema: Structural, name: string): Structural | undefined {
+export function getMember(schema: Structural, name: string): Structural | undefined {
   const property = schema.properties.get(name);
   if (property) return property;
   return typeof schema.additional === "object" ? schema.additional : undefined;

@@ -2,7 +2,7 @@ import { editDistance } from "@flotilla/base";
 import type { FieldErrors } from "../field-error.ts";
 import { MAX_PROBLEMS } from "../limits.ts";
 import { isObject } from "../schema/conform.ts";
-import { memberOf, memberPath, type Structural } from "./structural.ts";
+import { getMember, memberPath, type Structural } from "./structural.ts";
 
 /** A file may name its own type, even if its schema doesn't. */
 const IMPLIED = new Set(["apiVersion", "kind"]);
@@ -17,7 +17,7 @@ export function reportUnknownFields(schema: Structural, value: unknown, path: st
   if (!isObject(value) || !["object", ""].includes(schema.type)) return;
   for (const [name, inner] of Object.entries(value)) {
     if (errors.list.length >= MAX_PROBLEMS) return;
-    const member = memberOf(schema, name);
+    const member = getMember(schema, name);
     if (member) reportUnknownFields(member, inner, memberPath(schema, path, name), errors);
     else if (!schema.preserve && !schema.additional && !(path === "" && IMPLIED.has(name))) {
       errors.forbidden(path === "" ? name : `${path}.${name}`, unknownField(name, [...schema.properties.keys()]));

@@ -1,7 +1,7 @@
 /** Checks of x-kubernetes-validations (KEP-2876), except for the expressions themselves. */
 import type { FieldErrors } from "../field-error.ts";
 import { ruleFieldPath } from "./rule-field-path.ts";
-import { type JsonSchema, type Rule, structuralOf } from "./structural.ts";
+import { buildStructural, type JsonSchema, type Rule } from "./structural.ts";
 import { unsupportedSchemaError } from "./structural-check.ts";
 
 const REASONS = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
@@ -10,7 +10,7 @@ const LINE_BREAK = /[\n\r]/;
 export function validateRules(schema: JsonSchema, path: string, errors: FieldErrors): void {
   const rules: Rule[] = schema["x-kubernetes-validations"] ?? [];
   if (rules.length === 0) return;
-  const structural = structuralOf(schema);
+  const structural = buildStructural(schema);
   for (const [index, rule] of rules.entries()) {
     const at = `${path}.x-kubernetes-validations[${index}]`;
     validateRuleStrings(rule, at, errors);

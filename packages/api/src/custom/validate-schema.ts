@@ -7,7 +7,7 @@ import { validateDefaults } from "./default-check.ts";
 import { ROOT, validateKeywords } from "./keyword-check.ts";
 import { type CheckedPart, checkedParts, schemaPath } from "./schema-paths.ts";
 import { validateSelectableFields } from "./selectable-fields.ts";
-import { type JsonSchema, structuralOf } from "./structural.ts";
+import { buildStructural, type JsonSchema } from "./structural.ts";
 import { unsupportedSchemaError, validateStructural } from "./structural-check.ts";
 
 const COLUMN_FORMATS = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
@@ -59,7 +59,7 @@ export function validateParts({ at, parts, hasStatus }: CheckedPart, errors: Fie
   const problem = root && unsupportedSchemaError(root);
   if (problem) errors.invalid(`${at}.schema.openAPIV3Schema`, "", problem);
   // Upstream expects the schema at the same level as the selectable fields, so versions that share one must share the other.
-  if (root || (at === "spec" && schema)) validateSelectableFields({ selectableFields }, structuralOf(root ?? {}), field, errors);
+  if (root || (at === "spec" && schema)) validateSelectableFields({ selectableFields }, buildStructural(root ?? {}), field, errors);
   else if (at === "spec") errors.invalid(field, "", "may only be set when validations.schema is included");
   else errors.invalid(field, "", "may only be set when `version.schema.openAPIV3Schema` is not included");
 }
@@ -112,7 +112,7 @@ function validateRootWithStatus(schema: JsonSchema, path: string, errors: FieldE
 function structuralErrors(schema: JsonSchema, path: string): FieldErrors {
   const errors = new FieldErrors();
   validateStructural(schema, path, errors);
-  if (errors.empty) validateDefaults({ ...structuralOf(schema), embedded: true }, path, errors);
+  if (errors.empty) validateDefaults({ ...buildStructural(schema), embedded: true }, path, errors);
   return errors;
 }
 

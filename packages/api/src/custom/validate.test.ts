@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FieldErrors } from "../field-error.ts";
 import { pruneObject } from "./prune.ts";
-import { type JsonSchema, structuralOf } from "./structural.ts";
+import { buildStructural, type JsonSchema } from "./structural.ts";
 import { texts } from "./testing/crd.ts";
 import { validateValue } from "./validate.ts";
 
@@ -139,6 +139,6 @@ test("hostile patterns and deeply nested objects are checked quickly", () => {
   assert.equal(errorsOf({ type: "string", pattern: "^(a+)+$" }, `${"a".repeat(50_000)}!`).length, 1);
   let deep: unknown = {};
   for (let depth = 0; depth < 5_000; depth++) deep = { a: deep };
-  const schema = structuralOf({ type: "object", "x-kubernetes-preserve-unknown-fields": true });
+  const schema = buildStructural({ type: "object", "x-kubernetes-preserve-unknown-fields": true });
   assert.throws(() => pruneObject(schema, { spec: deep }), /exceeded max depth/);
 });

@@ -7,7 +7,7 @@ import { escapedAsInGo } from "../json-text.ts";
 import { inGoOrder } from "../patch/go-order.ts";
 import { asSent } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
-import { type Field, type StructType, structOf, zeroOf } from "../schema/schema.ts";
+import { type Field, getStruct, getZero, type StructType } from "../schema/schema.ts";
 import { LAYOUTS } from "./layouts.ts";
 import { unifiedDiff } from "./unified-diff.ts";
 
@@ -29,7 +29,7 @@ const layouts = new Map<StructType, readonly Member[]>();
  * @param type the type in version v1, such as core/v1.PodSpec
  */
 export function internalForm(type: string, value: object | undefined): object | null {
-  return value === undefined ? null : struct(structOf(type), value as Record<string, unknown>);
+  return value === undefined ? null : struct(getStruct(type), value as Record<string, unknown>);
 }
 
 /** Returns the diff between two values of this type, as upstream appends it to errors about immutable fields. */
@@ -44,7 +44,7 @@ function struct(type: StructType, value: Record<string, unknown>): Record<string
   const result: Record<string, unknown> = {};
   for (const { name, field, pointer } of layout) {
     const member = value[field.json] ?? asSent(value, field.json);
-    if (name === undefined) Object.assign(result, struct(structOf(field.ref!), (member ?? {}) as Record<string, unknown>));
+    if (name === undefined) Object.assign(result, struct(getStruct(field.ref!), (member ?? {}) as Record<string, unknown>));
     else result[name] = memberOf(type, field, pointer, member, value);
   }
   return result;
@@ -59,11 +59,11 @@ function memberOf(type: StructType, field: Field, pointer: boolean, member: unkn
   }
   if (member !== undefined && member !== null) return element(field, member);
   if (pointer || field.container !== "one") return null;
-  return field.ref === undefined ? (zeroOf(field) ?? null) : struct(structOf(field.ref), {});
+  return field.ref === undefined ? (getZero(field) ?? null) : struct(getStruct(field.ref), {});
 }
 
 function element(field: Field, value: unknown): unknown {
-  if (field.ref !== undefined && isObject(value)) return struct(structOf(field.ref), value);
+  if (field.ref !== undefined && isObject(value)) return struct(getStruct(field.ref), value);
   // In the schema of a custom resource, these hold another schema or something else. Internally, each has a member of its own.
   if (field.scalar === "schemaOrArray") return internalItems(value);
   if (field.scalar === "schemaOrStrings") return { Schema: schemaIn(value), Property: Array.isArray(value) ? value : null };
@@ -87,7 +87,7 @@ function podSecurityContext({ securityContext, hostNetwork, hostPID, hostIPC, sh
     HostIPC: hostIPC ?? false,
     ShareProcessNamespace: shareProcessNamespace ?? null,
     HostUsers: hostUsers ?? null,
-    ...struct(structOf("core/v1.PodSecurityContext"), (securityContext ?? {}) as Record<string, unknown>),
+    ...struct(getStruct("core/v1.PodSecurityContext"), (securityContext ?? {}) as Record<string, unknown>),
   };
 }
 

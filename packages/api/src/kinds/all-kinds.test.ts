@@ -7,7 +7,7 @@ import type { ResourceDefinition } from "../definition.ts";
 import { builtinDefinitions } from "../definitions.ts";
 import { cloneJson } from "../json-equal.ts";
 import { encodeProtobuf } from "../protobuf/envelope.ts";
-import { enumValues, type Field, isSchemaUnion, JSON_SCHEMA, type StructType, structOf } from "../schema/schema.ts";
+import { enumValues, type Field, getStruct, isSchemaUnion, JSON_SCHEMA, type StructType } from "../schema/schema.ts";
 import type { KubeObject } from "../types.ts";
 
 const definitions = builtinDefinitions();
@@ -40,14 +40,14 @@ function scalarOf(field: Field, depth: number): fc.Arbitrary<unknown> {
     return values.length > 0 ? fc.constantFrom(...values) : text;
   }
   if (!isSchemaUnion(field.scalar)) return SCALARS[field.scalar!]!;
-  const schema = structArbitrary(structOf(JSON_SCHEMA), depth + 1);
+  const schema = structArbitrary(getStruct(JSON_SCHEMA), depth + 1);
   if (field.scalar === "schemaOrBool") return fc.oneof(fc.boolean(), schema);
   const item: fc.Arbitrary<unknown> = field.scalar === "schemaOrArray" ? schema : text;
   return fc.oneof(schema, fc.array(item, { minLength: 1, maxLength: 2 }));
 }
 
 function elementOf(field: Field, depth: number): fc.Arbitrary<unknown> {
-  return field.ref !== undefined ? structArbitrary(structOf(field.ref), depth + 1) : scalarOf(field, depth);
+  return field.ref !== undefined ? structArbitrary(getStruct(field.ref), depth + 1) : scalarOf(field, depth);
 }
 
 function memberOf(field: Field, depth: number): fc.Arbitrary<unknown> {
@@ -80,7 +80,7 @@ const bytes = (object: unknown): Uint8Array => new TextEncoder().encode(JSON.str
 
 for (const def of definitions.all()) {
   test(`${def.group}/${def.version} ${def.kind}: JSON and protobuf agree, and defaulting is idempotent`, () => {
-    const generated = structArbitrary(structOf(def.schema), 0);
+    const generated = structArbitrary(getStruct(def.schema), 0);
     fc.assert(
       fc.property(generated, (raw) => checkInvariants(def, raw)),
       { numRuns: RUNS },

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ResourceDefinition } from "../definition.ts";
 import { builtinDefinitions } from "../definitions.ts";
-import { apiVersionOf, type ResourceType } from "../resource-type.ts";
+import { getApiVersion, type ResourceType } from "../resource-type.ts";
 import * as handles from "./types.ts";
 
-const nameOf = (type: ResourceType<unknown>) => `${apiVersionOf(type)} ${type.resource} ${type.kind} ${type.namespaced}`;
+const nameOf = (type: ResourceType<unknown>) => `${getApiVersion(type)} ${type.resource} ${type.kind} ${type.namespaced}`;
 
 /** Returns whether objects are stored under this name. Clients can list, watch and delete such objects. */
 function isStored({ group, version, resource, storage, verbs }: ResourceDefinition): boolean {

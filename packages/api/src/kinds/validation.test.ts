@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate, beforeUpdate } from "../lifecycle.ts";
-import { causesOf, context, createCauses, defOf, make, type Tree, update } from "./testing/causes.ts";
+import { collectCauses, context, createCauses, getDefinition, make, type Tree, update } from "./testing/causes.ts";
 
 const pod = (more: Tree = {}) => ({ metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }], ...more } });
 const job = (spec: Tree) => ({ spec: { template: pod({ restartPolicy: "Never" }), ...spec } });
@@ -237,7 +237,7 @@ for (const [kind, body, change, expected] of UPDATES) {
 test("containers of a stateful set mount its claims by their names", () => {
   const container = { name: "c", image: "i", volumeMounts: [{ name: "data", mountPath: "/data" }] };
   const template = { metadata: { labels: { a: "b" } }, spec: { containers: [container] } };
-  const create = (spec: Tree) => beforeCreate(defOf("StatefulSet"), make("StatefulSet", set({ template, ...spec })), context);
+  const create = (spec: Tree) => beforeCreate(getDefinition("StatefulSet"), make("StatefulSet", set({ template, ...spec })), context);
   const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
   assert.deepEqual(create({ volumeClaimTemplates: [claim] }), []);
   assert.throws(() => create({}), { message: /spec\.template\.spec\.containers\[0\]\.volumeMounts\[0\]\.name: Not found: "data"$/ });
@@ -264,7 +264,7 @@ for (const [kind, body, change, expected] of STORED) {
     const object = structuredClone(old);
     change(object);
     assert.deepEqual(
-      causesOf(() => beforeUpdate(defOf(kind), undefined, object, old, context)),
+      collectCauses(() => beforeUpdate(getDefinition(kind), undefined, object, old, context)),
       expected,
     );
     assert.ok(createCauses(kind, body).length > 0, "nor may a new object have them");

@@ -1,7 +1,7 @@
 /** Helpers for annotations that stand for fields of old versions of the API. */
 import { goKind, parseJson } from "../decode/json.ts";
 import { conform, DecodeError, isObject } from "../schema/conform.ts";
-import { type StructType, structOf } from "../schema/schema.ts";
+import { getStruct, type StructType } from "../schema/schema.ts";
 import { apiError } from "../status.ts";
 import type { ObjectMeta } from "../types.ts";
 
@@ -34,14 +34,14 @@ export function annotatedNumber(text: string, kind: string, context = ""): bigin
  * @param type a schema type, such as core/v1.AvoidPods
  */
 export const annotatedObject = <T>(text: string, type: string, reject: (why: string) => void): T | undefined =>
-  unlessMalformed(() => structFrom(structOf(type), parseJson(text)) as T, reject);
+  unlessMalformed(() => structFrom(getStruct(type), parseJson(text)) as T, reject);
 
 /** Reads an annotation that holds a list of a type of the core group. Upstream's errors about it use the names of its internal type. */
 export function annotatedList<T>(text: string, name: string, reject: (why: string) => void): T[] {
   const read = () => {
     const list = parseJson(text) ?? [];
     if (!Array.isArray(list)) throw new DecodeError(`json: cannot unmarshal ${goKind(list)} into Go value of type []v1.${name}`);
-    return list.map((item) => structFrom(structOf(`core/v1.${name}`), item) as T);
+    return list.map((item) => structFrom(getStruct(`core/v1.${name}`), item) as T);
   };
   const internal = (why: string) => why.replace("v1.", "core.").replace(/(?<=struct field \w+\.)\w/, (first) => first.toUpperCase());
   return unlessMalformed(read, (why) => reject(internal(why))) ?? [];
@@ -71,7 +71,7 @@ function withCanonicalNames(type: StructType, value: unknown): unknown {
   const fields = [...type.fields.values()];
   const members = Object.entries(value).flatMap(([name, member]) => {
     const field = fields.find(({ json }) => json.toLowerCase() === name.toLowerCase());
-    return field ? [[field.json, field.ref === undefined ? member : withCanonicalNames(structOf(field.ref), member)]] : [];
+    return field ? [[field.json, field.ref === undefined ? member : withCanonicalNames(getStruct(field.ref), member)]] : [];
   });
   return Object.fromEntries(members);
 }

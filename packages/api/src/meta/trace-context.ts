@@ -16,7 +16,7 @@ interface Annotated {
 }
 
 /** Returns the traceparent of the object's last write, or undefined if that wasn't traced or is too long ago. */
-export function traceparentOf({ metadata: { annotations } }: Annotated, nowMs: number): string | undefined {
+export function getTraceparent({ metadata: { annotations } }: Annotated, nowMs: number): string | undefined {
   // Users can write the annotations, so a time in the far future must not keep the object traced until then.
   const distanceMs = Math.abs(nowMs - parseRfc3339(annotations?.[TRACED_AT] ?? ""));
   return distanceMs < MAX_TRACE_MS ? annotations?.[TRACEPARENT] : undefined;

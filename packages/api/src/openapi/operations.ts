@@ -1,7 +1,7 @@
 /** Lists a kind's operations, from which the paths of both OpenAPI v2 and v3 are built. */
 import { allCaptures } from "@flotilla/base";
 import type { ResourceDefinition, SubresourceDefinition, Verb } from "../definition.ts";
-import { protobufSchemaOf } from "../protobuf/envelope.ts";
+import { getProtobufSchema } from "../protobuf/envelope.ts";
 import type { QueryParameterName } from "./parameters.ts";
 
 export interface Gvk {
@@ -101,7 +101,7 @@ const SHAPES: Partial<Record<Verb, Shape>> = {
 const ON_COLLECTION: readonly Verb[] = ["list", "create", "deletecollection"];
 
 /** Returns the operations in the order of the definition's verbs, followed by those of its subresources. */
-export function operationsOf(def: ResourceDefinition): Operation[] {
+export function listOperations(def: ResourceDefinition): Operation[] {
   const root = def.group === "" ? `/api/${def.version}` : `/apis/${def.group}/${def.version}`;
   const collection = `${root}/${def.namespaced ? "namespaces/{namespace}/" : ""}${def.resource}`;
   const operations: Operation[] = [];
@@ -152,7 +152,7 @@ function addSubresource(
 
 function bodyType({ style }: SubresourceDefinition, { group, version, kind }: Gvk): BodyType {
   if (style === "status" || style === "object") return "object";
-  return protobufSchemaOf({ apiVersion: group === "" ? version : `${group}/${version}`, kind }) as BodyType;
+  return getProtobufSchema({ apiVersion: group === "" ? version : `${group}/${version}`, kind }) as BodyType;
 }
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,6 +1,6 @@
 /** Builds the OpenAPI v3 paths of one kind. */
 import type { ResourceDefinition } from "../definition.ts";
-import { type Operation, operationsOf } from "./operations.ts";
+import { listOperations, type Operation } from "./operations.ts";
 import { type Parameter, pathParameter, QUERY_PARAMETERS } from "./parameters.ts";
 
 export const JSON_TYPES = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"] as const;
@@ -15,7 +15,7 @@ const PATCH_TYPES = [
  * Returns the content types for patches, by which kubectl apply chooses the patch that it sends. Custom resources have no
  * strategic merge patches.
  */
-export const patchTypesOf = ({ custom }: ResourceDefinition): readonly string[] =>
+export const getPatchTypes = ({ custom }: ResourceDefinition): readonly string[] =>
   custom ? PATCH_TYPES.filter((type) => !type.includes("strategic")) : PATCH_TYPES;
 
 type Json = Record<string, unknown>;
@@ -23,13 +23,13 @@ type Json = Record<string, unknown>;
 export type Refer = (type: string) => Json;
 
 /** Returns a path item for each path. */
-export function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
+export function buildPaths(def: ResourceDefinition, refer: Refer): Record<string, Json> {
   const paths: Record<string, Json> = {};
-  for (const operation of operationsOf(def)) {
+  for (const operation of listOperations(def)) {
     const item = (paths[operation.path] ??= { parameters: pathParameters(operation) });
     const parameters = operation.query.map((name) => parameter(name, "query", QUERY_PARAMETERS[name]));
     item[operation.method] = {
-      tags: [tagOf(def)],
+      tags: [getTag(def)],
       description: operation.description,
       operationId: operation.id,
       // Clients that read the document and write it again would leave an empty list out.
@@ -43,7 +43,7 @@ export function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, J
   return paths;
 }
 
-export const tagOf = (def: ResourceDefinition): string =>
+export const getTag = (def: ResourceDefinition): string =>
   `${def.group === "" ? "core" : def.group.replace(/\.k8s\.io$/, "").replace(/\W(\w)/g, (_, first) => first.toUpperCase())}_${def.version}`;
 
 function pathParameters({ inPath, gvk }: Operation): Json[] {
@@ -59,7 +59,7 @@ const parameter = (name: string, location: "query" | "path", { type, description
 });
 
 function requestBody(def: ResourceDefinition, method: Operation["method"], schema: ReturnType<Refer>): Json {
-  const types = method === "patch" ? patchTypesOf(def) : JSON_TYPES;
+  const types = method === "patch" ? getPatchTypes(def) : JSON_TYPES;
   return { content: Object.fromEntries(types.map((type) => [type, { schema }])), ...(method === "delete" ? {} : { required: true }) };
 }
 

@@ -1,5 +1,5 @@
 /** Builds OpenAPI schemas for the built-in kinds, for kubectl explain, client-side validation and strategic merge patches. */
-import { enumValues, type Field, type Scalar, structOf } from "../schema/schema.ts";
+import { enumValues, type Field, getStruct, type Scalar } from "../schema/schema.ts";
 
 type Schema = Record<string, unknown>;
 
@@ -45,7 +45,7 @@ export function openApiName(full: string): string {
 export function addSchema(full: string, prefix: string, schemas: Map<string, Schema>, describe: Describe): void {
   const name = openApiName(full);
   if (schemas.has(name)) return;
-  const type = structOf(full);
+  const type = getStruct(full);
   const schema: Schema = { type: "object" };
   schemas.set(name, schema);
   const description = describe(full);

@@ -5,9 +5,9 @@
 import { KUBERNETES_VERSION } from "@flotilla/base";
 import type { ResourceDefinition } from "../definition.ts";
 import type { SwaggerDocument } from "../swagger.ts";
-import { type Operation, operationsOf } from "./operations.ts";
+import { listOperations, type Operation } from "./operations.ts";
 import { type Parameter, pathParameter, QUERY_PARAMETERS } from "./parameters.ts";
-import { JSON_TYPES, patchTypesOf, type Refer, tagOf } from "./paths.ts";
+import { getPatchTypes, getTag, JSON_TYPES, type Refer } from "./paths.ts";
 import { rootForV2 } from "./v2-custom.ts";
 import { Components, loadDescriptions, PREFIX } from "./v3.ts";
 
@@ -27,7 +27,7 @@ export async function openApiV2(kinds: readonly ResourceDefinition[]): Promise<S
 function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
   const paths: Record<string, Json> = {};
   const referV2: Refer = (type) => schemaToV2(refer(type));
-  for (const operation of operationsOf(def)) {
+  for (const operation of listOperations(def)) {
     const item = (paths[operation.path] ??= {
       parameters: [
         ...operation.inPath.map((name) => parameter(name, "path", pathParameter(name, operation.gvk.kind))),
@@ -36,10 +36,10 @@ function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
     });
     item[operation.method] = {
       description: operation.description,
-      consumes: operation.method === "patch" ? patchTypesOf(def) : ["*/*"],
+      consumes: operation.method === "patch" ? getPatchTypes(def) : ["*/*"],
       produces: operation.reply ? JSON_TYPES : ["*/*"],
       schemes: ["https"],
-      tags: [tagOf(def)],
+      tags: [getTag(def)],
       operationId: operation.id,
       parameters: parametersOf(operation, referV2),
       responses: responses(operation, referV2),

@@ -3,7 +3,7 @@ import { GIT_VERSION, KUBERNETES_VERSION } from "@flotilla/base";
 import type { CustomSchema, Definitions, ResourceDefinition } from "../definition.ts";
 import { findStruct } from "../schema/schema.ts";
 import { type Gvk, groupVersionKind } from "./operations.ts";
-import { pathsOf, type Refer } from "./paths.ts";
+import { buildPaths, type Refer } from "./paths.ts";
 import { addSchema, type Describe, openApiName } from "./schema.ts";
 
 type Schema = Record<string, unknown>;
@@ -41,7 +41,7 @@ export async function openApiV3(definitions: Definitions, group: string, version
   const found = definitions.all().filter((def) => def.group === group && def.version === version);
   if (found.length === 0) return undefined;
   const components = new Components(await loadDescriptions());
-  const paths = Object.assign({}, ...found.map((def) => pathsOf(def, components.of(def))));
+  const paths = Object.assign({}, ...found.map((def) => buildPaths(def, components.of(def))));
   return {
     openapi: "3.0.0",
     info: { title: "Kubernetes", version: KUBERNETES_VERSION },

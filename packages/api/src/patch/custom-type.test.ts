@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { customDefinitions } from "../custom/definition.ts";
-import { crdOf, deps } from "../custom/testing/crd.ts";
+import { createCrd, deps } from "../custom/testing/crd.ts";
 import type { PatchType } from "../definition.ts";
 import type { ApiError } from "../status.ts";
 import { applyPatch } from "./index.ts";
 
-const [definition] = customDefinitions(crdOf({ type: "object" }), deps);
+const [definition] = customDefinitions(createCrd({ type: "object" }), deps);
 
 /** Returns the code and message of the rejected patch. */
 function rejected(type: PatchType, patch: unknown): string {

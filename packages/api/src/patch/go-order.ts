@@ -1,7 +1,7 @@
 /** Orders an object's fields as Go serializes them, for upstream's messages that print an entire object. */
 import { setMember } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
-import { type Field, type StructType, structOf } from "../schema/schema.ts";
+import { type Field, getStruct, type StructType } from "../schema/schema.ts";
 import { unsetNulls } from "../schema/unset.ts";
 import { unescapePart } from "./json-patch.ts";
 
@@ -26,7 +26,7 @@ function member(field: Field, value: unknown): unknown {
 function element(field: Field, value: unknown): unknown {
   // Go keeps a field set as raw JSON, so its keys stay in stored order.
   if (field.scalar === "fields") return value;
-  return field.ref !== undefined && isObject(value) ? inGoOrder(structOf(field.ref), value) : value;
+  return field.ref !== undefined && isObject(value) ? inGoOrder(getStruct(field.ref), value) : value;
 }
 
 /** Returns a copy with the members of all objects in the order of their names, as Go writes objects without a type. */

@@ -8,7 +8,7 @@ import { cloneJson } from "../json-equal.ts";
 import { jsonText } from "../json-text.ts";
 import { MAX_PROBLEMS } from "../limits.ts";
 import { DecodeError, isObject } from "../schema/conform.ts";
-import { structOf } from "../schema/schema.ts";
+import { getStruct } from "../schema/schema.ts";
 import { addNulls } from "../schema/unset.ts";
 import { type ApiError, apiError } from "../status.ts";
 import type { KubeObject } from "../types.ts";
@@ -81,7 +81,7 @@ function shownInError(def: ResourceDefinition, live: KubeObject, type: PatchType
   const parsed = parse(text, type);
   if (type === "strategic") return goFormat(parsed);
   const copy = cloneJson(live) as Record<string, unknown>;
-  const before = (def.custom ? deeplySorted(copy) : inGoOrder(structOf(def.schema), copy)) as KubeObject;
+  const before = (def.custom ? deeplySorted(copy) : inGoOrder(getStruct(def.schema), copy)) as KubeObject;
   const result = patched(def, before, type, parsed);
   return jsonText(asMerged(result, type, parsed));
 }
@@ -107,14 +107,14 @@ function problemsOf(text: string, type: PatchType, parsed: unknown): string[] {
 function patched(def: ResourceDefinition, live: KubeObject, type: PatchType, parsed: unknown): unknown {
   if (type === "json") {
     // A JSON patch can test and replace these nulls.
-    if (!def.custom) addNulls(structOf(def.schema), live as Record<string, unknown>);
+    if (!def.custom) addNulls(getStruct(def.schema), live as Record<string, unknown>);
     return jsonPatched(live, parsed);
   }
   if (!isObject(parsed)) throw decodeError(type, `json: cannot unmarshal ${goKind(parsed)} into Go value of type map[string]interface {}`);
   if (type === "merge") return applyMergePatch(live, parsed);
   // The URL decides which kind it is, so a patch of /scale may name the kind of the scaled object.
   const { apiVersion, kind } = live;
-  return { ...applyStrategicPatch(structOf(def.schema), live as Record<string, unknown>, parsed), apiVersion, kind };
+  return { ...applyStrategicPatch(getStruct(def.schema), live as Record<string, unknown>, parsed), apiVersion, kind };
 }
 
 /** Upstream doesn't find the name in an object without a version. */

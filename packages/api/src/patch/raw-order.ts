@@ -1,7 +1,7 @@
 /** Some fields hold untyped data (RawExtension), stored as JSON. Patches change its key order. */
 import type { ResourceDefinition } from "../definition.ts";
 import { isObject } from "../schema/conform.ts";
-import { type StructType, structOf } from "../schema/schema.ts";
+import { getStruct, type StructType } from "../schema/schema.ts";
 
 const withRaw = new Map<StructType, boolean>();
 
@@ -10,7 +10,7 @@ const withRaw = new Map<StructType, boolean>();
  * @param ordered returns a copy of the object with its members in that order
  */
 export function orderRaw({ custom, schema }: ResourceDefinition, object: unknown, ordered: (object: unknown) => unknown): void {
-  if (!custom && hasRaw(structOf(schema))) takeRaw(structOf(schema), object, ordered(object));
+  if (!custom && hasRaw(getStruct(schema))) takeRaw(getStruct(schema), object, ordered(object));
 }
 
 /** Returns whether objects of this type have such data. Few kinds do. */
@@ -19,7 +19,7 @@ function hasRaw(type: StructType): boolean {
   if (known !== undefined) return known;
   // Types can be recursive.
   withRaw.set(type, false);
-  const found = [...type.fields.values()].some(({ scalar, ref }) => scalar === "raw" || (ref !== undefined && hasRaw(structOf(ref))));
+  const found = [...type.fields.values()].some(({ scalar, ref }) => scalar === "raw" || (ref !== undefined && hasRaw(getStruct(ref))));
   withRaw.set(type, found);
   return found;
 }
@@ -29,9 +29,9 @@ function takeRaw(type: StructType, tree: unknown, ordered: unknown): void {
   for (const { json, scalar, ref, container } of type.fields.values()) {
     const value = tree[json];
     if (scalar === "raw" && value !== undefined) tree[json] = ordered[json];
-    if (ref === undefined || typeof value !== "object" || value === null || !hasRaw(structOf(ref))) continue;
+    if (ref === undefined || typeof value !== "object" || value === null || !hasRaw(getStruct(ref))) continue;
     const same = ordered[json] as Record<string, unknown>;
-    if (container === "one") takeRaw(structOf(ref), value, same);
-    else for (const [key, inner] of Object.entries(value)) takeRaw(structOf(ref), inner, same[key]);
+    if (container === "one") takeRaw(getStruct(ref), value, same);
+    else for (const [key, inner] of Object.entries(value)) takeRaw(getStruct(ref), inner, same[key]);
   }
 }

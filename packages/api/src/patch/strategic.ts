@@ -7,7 +7,7 @@ import { cloneJson, setMember } from "../json-equal.ts";
 import { jsonText } from "../json-text.ts";
 import { tooLarge } from "../limits.ts";
 import { isObject } from "../schema/conform.ts";
-import { type Field, findStruct, type StructType, structOf } from "../schema/schema.ts";
+import { type Field, findStruct, getStruct, type StructType } from "../schema/schema.ts";
 import { addNulls } from "../schema/unset.ts";
 import { apiError, errorWithoutReason } from "../status.ts";
 import { goFormat } from "./go-format.ts";
@@ -102,7 +102,7 @@ function plainValue(value: unknown): unknown {
 function asShown({ ref }: Field, item: unknown): unknown {
   if (!isObject(item) || ref === undefined) return item;
   const copy = cloneJson(item);
-  addNulls(structOf(ref), copy);
+  addNulls(getStruct(ref), copy);
   return copy;
 }
 

@@ -8,7 +8,7 @@ import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { parseJson } from "../decode/json.ts";
 import { ValueBudget } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
-import { type Field, type StructType, structOf } from "../schema/schema.ts";
+import { type Field, getStruct, type StructType } from "../schema/schema.ts";
 import { decodeSchemaUnion } from "./schema-union.ts";
 
 type Tree = Record<string, unknown>;
@@ -44,7 +44,7 @@ function fieldsByNumber(type: StructType): Map<number, Field> {
 function readField(tree: Tree, field: Field, reader: Reader, wire: number, budget: ValueBudget, depth: number): void {
   if (field.inline && field.ref !== undefined) {
     budget.charge(1);
-    Object.assign(tree, decodeMessage(structOf(field.ref), reader.bytes(), budget, depth + 1));
+    Object.assign(tree, decodeMessage(getStruct(field.ref), reader.bytes(), budget, depth + 1));
   } else if (field.container === "one") {
     const value = readElement(field, reader, wire, budget, depth);
     if (value !== undefined && !(isZero(value) && field.omitEmpty && !field.pointer)) tree[field.json] = value;
@@ -95,7 +95,7 @@ function readEntry(map: Tree, field: Field, bytes: Uint8Array, budget: ValueBudg
 
 function readElement(field: Field, reader: Reader, wire: number, budget: ValueBudget, depth: number): unknown {
   budget.charge(1);
-  if (field.ref !== undefined) return decodeMessage(structOf(field.ref), reader.bytes(), budget, depth + 1);
+  if (field.ref !== undefined) return decodeMessage(getStruct(field.ref), reader.bytes(), budget, depth + 1);
   switch (field.scalar) {
     case "string":
       return reader.text();

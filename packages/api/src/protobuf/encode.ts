@@ -2,7 +2,7 @@
 
 import { fromBase64, parseDurationNanos } from "@flotilla/base";
 import { jsonText } from "../json-text.ts";
-import { type Field, isSchemaUnion, type StructType, structOf } from "../schema/schema.ts";
+import { type Field, getStruct, isSchemaUnion, type StructType } from "../schema/schema.ts";
 import { beginMessage, type Writer, writeBytes, writeDouble, writeInt, writeText } from "./fields.ts";
 import { writeSchemaUnion } from "./schema-union.ts";
 
@@ -13,7 +13,7 @@ export function writeFields(writer: Writer, type: StructType, tree: Tree): void 
   for (const field of type.declaredFields) {
     if (field.proto === 0) continue;
     if (field.inline && field.ref !== undefined) {
-      writeMessage(writer, field.proto, structOf(field.ref), tree);
+      writeMessage(writer, field.proto, getStruct(field.ref), tree);
       continue;
     }
     const value = tree[field.json];
@@ -53,7 +53,7 @@ function writeItems(writer: Writer, number: number, items: readonly string[]): v
 }
 
 function writeElement(writer: Writer, number: number, field: Field, value: unknown): void {
-  if (field.ref !== undefined) return writeMessage(writer, number, structOf(field.ref), value as Tree);
+  if (field.ref !== undefined) return writeMessage(writer, number, getStruct(field.ref), value as Tree);
   switch (field.scalar) {
     case "string":
       return writeText(writer, number, value as string);

@@ -7,7 +7,7 @@ import { split } from "@flotilla/base";
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import type { ValueBudget } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
-import { findStruct, type StructType, structOf } from "../schema/schema.ts";
+import { findStruct, getStruct, type StructType } from "../schema/schema.ts";
 import { decodeMessage } from "./decode.ts";
 import { writeFields } from "./encode.ts";
 import { beginMessage, newWriter, writeBytes, writeText } from "./fields.ts";
@@ -55,7 +55,7 @@ export function encodeProtobuf(schema: string, obj: { apiVersion?: string; kind?
   writeText(writer, 2, obj.kind ?? "");
   writer.end(meta);
   const raw = beginMessage(writer, 2);
-  writeFields(writer, structOf(schema), obj as Record<string, unknown>);
+  writeFields(writer, getStruct(schema), obj as Record<string, unknown>);
   writer.end(raw);
   writeText(writer, 3, "");
   writeText(writer, 4, "");
@@ -66,7 +66,7 @@ export function encodeProtobuf(schema: string, obj: { apiVersion?: string; kind?
  * Returns the name of an object's schema by its apiVersion and kind. Besides the kinds of the registry, this can be a Status
  * or a Scale, for example. Returns undefined for custom resources and for documents, which have no schema.
  */
-export function protobufSchemaOf(obj: { apiVersion?: string; kind?: string }): string | undefined {
+export function getProtobufSchema(obj: { apiVersion?: string; kind?: string }): string | undefined {
   const [group, version] = obj.apiVersion?.includes("/") ? split(obj.apiVersion, "/") : ["", obj.apiVersion ?? ""];
   if (group === "meta.k8s.io") return found(`meta/v1.${obj.kind}`);
   if (group === "") return found(`core/${version}.${obj.kind}`) ?? found(`meta/${version}.${obj.kind}`);
@@ -93,11 +93,11 @@ export function watchFrame(type: string, object: Uint8Array): Uint8Array {
 }
 
 /** Decodes what `marshal` has written. @param schema of the type T */
-export const unmarshal = <T extends object>(schema: string, bytes: Uint8Array): T => decodeMessage(structOf(schema), bytes) as T;
+export const unmarshal = <T extends object>(schema: string, bytes: Uint8Array): T => decodeMessage(getStruct(schema), bytes) as T;
 
 /** Encodes an object of this schema type without an envelope, as Go's method Marshal does. */
 export function marshal(schema: string, obj: object): Uint8Array {
   const writer = newWriter();
-  writeFields(writer, structOf(schema), obj as Record<string, unknown>);
+  writeFields(writer, getStruct(schema), obj as Record<string, unknown>);
   return writer.finish().slice();
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { encodeProtobuf, protobufSchemaOf, watchFrame } from "./envelope.ts";
+import { encodeProtobuf, getProtobufSchema, watchFrame } from "./envelope.ts";
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 
@@ -17,7 +17,7 @@ const SCHEMAS: [apiVersion: string, kind: string, schema: string | undefined][] 
   ["apps.example.com/v1", "Deployment", undefined],
 ];
 for (const [apiVersion, kind, schema] of SCHEMAS) {
-  test(`protobuf form of ${apiVersion} ${kind}`, () => assert.equal(protobufSchemaOf({ apiVersion, kind }), schema));
+  test(`protobuf form of ${apiVersion} ${kind}`, () => assert.equal(getProtobufSchema({ apiVersion, kind }), schema));
 }
 
 test("the bytes of a small object, field by field", () => {

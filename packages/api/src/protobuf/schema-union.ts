@@ -4,7 +4,7 @@
  */
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { JSON_SCHEMA, type SchemaUnion, type StructType, structOf } from "../schema/schema.ts";
+import { getStruct, JSON_SCHEMA, type SchemaUnion, type StructType } from "../schema/schema.ts";
 import { type Writer, writeInt, writeText } from "./fields.ts";
 
 type Tree = Record<string, unknown>;
@@ -13,7 +13,7 @@ type WriteMessage = (writer: Writer, number: number, type: StructType, tree: Tre
 
 /** Writes the value into the message that `writer` has open. */
 export function writeSchemaUnion(writer: Writer, union: SchemaUnion, value: unknown, write: WriteMessage): void {
-  const schema = (number: number, item: unknown) => write(writer, number, structOf(JSON_SCHEMA), (item ?? {}) as Tree);
+  const schema = (number: number, item: unknown) => write(writer, number, getStruct(JSON_SCHEMA), (item ?? {}) as Tree);
   if (union === "schemaOrBool") {
     // If there is a schema, additional properties are allowed.
     writeInt(writer, 1, value === false ? 0 : 1);
@@ -31,10 +31,10 @@ export function decodeSchemaUnion(union: SchemaUnion, bytes: Uint8Array, decode:
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (union === "schemaOrBool") {
       if (tag === 0x08) allows = reader.bool();
-      else if (tag === 0x12) schema = decode(structOf(JSON_SCHEMA), reader.bytes());
+      else if (tag === 0x12) schema = decode(getStruct(JSON_SCHEMA), reader.bytes());
       else reader.skip(tag);
-    } else if (tag === 0x0a) schema = decode(structOf(JSON_SCHEMA), reader.bytes());
-    else if (tag === 0x12) list.push(union === "schemaOrArray" ? decode(structOf(JSON_SCHEMA), reader.bytes()) : reader.text());
+    } else if (tag === 0x0a) schema = decode(getStruct(JSON_SCHEMA), reader.bytes());
+    else if (tag === 0x12) list.push(union === "schemaOrArray" ? decode(getStruct(JSON_SCHEMA), reader.bytes()) : reader.text());
     else reader.skip(tag);
   }
   if (schema) return schema;

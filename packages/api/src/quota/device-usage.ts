@@ -1,6 +1,6 @@
 import type { Pod } from "../kinds/core/types.ts";
 import type { DeviceClass, ResourceClaim } from "../kinds/resource/types.ts";
-import { controllerOf } from "../meta/owners.ts";
+import { getControllerRef } from "../meta/owners.ts";
 import { addResourceLists, maxResourceLists, type ResourceList } from "../quantity.ts";
 
 /** A pod's resource with this prefix and the name of a class stands for devices of that class (KEP-5004). */
@@ -52,7 +52,8 @@ export function extendedUsage(claim: ResourceClaim, objects: DeviceObjects): Res
  * counts as this one: the claim that its status names, or until then its oldest.
  */
 export function podOfExtendedClaim(claim: ResourceClaim, objects: DeviceObjects): Pod | undefined {
-  const ownerOf = (one: ResourceClaim) => (one.metadata.annotations?.[EXTENDED_RESOURCE_CLAIM] === "true" ? controllerOf(one) : undefined);
+  const ownerOf = (one: ResourceClaim) =>
+    one.metadata.annotations?.[EXTENDED_RESOURCE_CLAIM] === "true" ? getControllerRef(one) : undefined;
   const owner = ownerOf(claim);
   const pod = owner?.kind === "Pod" ? objects.pod(owner.name) : undefined;
   if (!pod || pod.metadata.uid !== owner?.uid) return undefined;

@@ -9,5 +9,5 @@ export {
   usageDelta,
 } from "./charge.ts";
 export { DEVICE_CLASS_PREFIX, type DeviceObjects, EXTENDED_RESOURCE_CLAIM } from "./device-usage.ts";
-export { attributesClassesOf, inQuotaScopes, isTerminating } from "./scopes.ts";
+export { inQuotaScopes, isTerminating, listAttributesClasses } from "./scopes.ts";
 export { countName, type QuotaTarget, quotaUsage, sumUsage, usesQuotaResource } from "./usage.ts";

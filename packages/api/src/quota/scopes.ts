@@ -54,12 +54,12 @@ function podInScope({ scopeName, operator, values = [] }: ScopeRequirement, pod:
 /** While a claim's volume moves from one class to another, the claim counts for both. */
 function claimInScope({ scopeName, operator, values = [] }: ScopeRequirement, claim: PersistentVolumeClaim): boolean {
   if (scopeName !== "VolumeAttributesClass") return false;
-  const names = attributesClassesOf(claim);
+  const names = listAttributesClasses(claim);
   return (names.length > 0 ? names : [""]).some((name) => classMatches(operator, values, name));
 }
 
 /** Returns a claim's requested, current and target VolumeAttributesClasses. */
-export function attributesClassesOf({ spec, status }: PersistentVolumeClaim): string[] {
+export function listAttributesClasses({ spec, status }: PersistentVolumeClaim): string[] {
   const target = status?.modifyVolumeStatus?.targetVolumeAttributesClassName;
   const named = [spec?.volumeAttributesClassName, status?.currentVolumeAttributesClassName, target];
   return [...new Set(named.flatMap((name) => name || []))];

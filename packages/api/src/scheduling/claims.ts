@@ -1,4 +1,4 @@
-import { type PersistentVolumeClaim, type Pod, storageClassOf } from "../index.ts";
+import { getStorageClass, type PersistentVolumeClaim, type Pod } from "../index.ts";
 import { isBound, type VolumeCatalog } from "./volume-catalog.ts";
 
 interface ClaimName {
@@ -7,7 +7,7 @@ interface ClaimName {
 }
 
 /** Returns the names of the claims that a pod uses. Claims of ephemeral volumes are created by a controller. */
-export function claimNamesOf(pod: Pod): ClaimName[] {
+export function listClaimNames(pod: Pod): ClaimName[] {
   return (pod.spec?.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }): ClaimName[] => {
     if (persistentVolumeClaim) return [{ name: persistentVolumeClaim.claimName, ephemeral: false }];
     return ephemeral ? [{ name: `${pod.metadata.name}-${name}`, ephemeral: true }] : [];
@@ -21,10 +21,10 @@ export interface PodClaims {
 }
 
 /** Returns the pod's claims, or upstream's message for why the pod cannot run on any node yet. */
-export function claimsOf(pod: Pod, catalog: VolumeCatalog): PodClaims | string {
+export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string {
   const claims: PodClaims = { bound: [], waiting: [] };
   let immediate = false;
-  for (const { name, ephemeral } of claimNamesOf(pod)) {
+  for (const { name, ephemeral } of listClaimNames(pod)) {
     const claim = catalog.claim(pod.metadata.namespace!, name);
     if (!claim) {
       return ephemeral
@@ -47,6 +47,6 @@ export function claimsOf(pod: Pod, catalog: VolumeCatalog): PodClaims | string {
 }
 
 function waitsForFirstConsumer(claim: PersistentVolumeClaim, catalog: VolumeCatalog): boolean {
-  const name = storageClassOf(claim);
+  const name = getStorageClass(claim);
   return name !== undefined && catalog.storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer";
 }

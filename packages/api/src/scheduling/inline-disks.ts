@@ -14,7 +14,7 @@ const disk = (shareable: boolean | undefined, ...names: unknown[]): InlineDisk =
 });
 
 /** Returns the pod's disks of the kinds that only one pod of a node may write to. */
-export function inlineDisksOf(pod: Pod): InlineDisk[] {
+export function listInlineDisks(pod: Pod): InlineDisk[] {
   return (pod.spec.volumes ?? []).flatMap(({ gcePersistentDisk: gce, awsElasticBlockStore: ebs, iscsi, rbd }) => {
     if (gce) return disk(gce.readOnly, "gce", gce.pdName);
     // EBS volumes can't be shared, even read-only.
@@ -28,5 +28,5 @@ export function inlineDisksOf(pod: Pod): InlineDisk[] {
 
 /** Whether another pod uses one of the disks in a way that rules out sharing it. */
 export function conflictsWith(disks: readonly InlineDisk[], other: Pod): boolean {
-  return inlineDisksOf(other).some((used) => disks.some(({ id, shareable }) => id === used.id && !(shareable && used.shareable)));
+  return listInlineDisks(other).some((used) => disks.some(({ id, shareable }) => id === used.id && !(shareable && used.shareable)));
 }

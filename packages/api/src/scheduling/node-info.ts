@@ -1,5 +1,5 @@
 import type { Node, Pod, Taint } from "../index.ts";
-import { type Amounts, addInto, allocatableOf, type PodAmounts, podAmounts } from "./resources.ts";
+import { type Amounts, addInto, getAllocatable, type PodAmounts, podAmounts } from "./resources.ts";
 
 /** A pod on a node, with its precomputed resource requests. */
 export interface PlacedPod {
@@ -58,7 +58,7 @@ export class NodeInfo {
     this.labels = node.metadata.labels ?? {};
     this.taints = node.spec?.taints ?? NO_TAINTS;
     this.unschedulable = node.spec?.unschedulable ?? false;
-    this.allocatableAmounts = allocatableOf(node);
+    this.allocatableAmounts = getAllocatable(node);
     this.totals[ALLOCATABLE] = this.allocatableAmounts.get("cpu") ?? 0;
     this.totals[ALLOCATABLE + 1] = this.allocatableAmounts.get("memory") ?? 0;
     this.totals[FREE_PODS] = this.allocatable("pods") - this.pods.size;
@@ -134,7 +134,7 @@ export function podKey(pod: Pod): string {
   return pod.metadata.uid ?? `${pod.metadata.namespace}/${pod.metadata.name}`;
 }
 
-export function hostPortsOf(pod: Pod): HostPort[] {
+export function listHostPorts(pod: Pod): HostPort[] {
   const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always")];
   return containers.flatMap((c) =>
     (c.ports ?? []).flatMap((p) => (p.hostPort ? [{ ip: p.hostIP || "0.0.0.0", protocol: p.protocol ?? "TCP", port: p.hostPort }] : [])),

@@ -17,7 +17,7 @@ export type Amounts = Map<string, number>;
 const UNREQUESTED_CPU_MILLI = 100;
 const UNREQUESTED_MEMORY_BYTES = 200 * 1024 * 1024;
 
-export function amountsOf(list: ResourceList | undefined): Amounts {
+export function getAmounts(list: ResourceList | undefined): Amounts {
   const amounts: Amounts = new Map();
   for (const [name, text] of Object.entries(list ?? {})) amounts.set(name, name === "cpu" ? quantityMilliValue(text) : quantityValue(text));
   return amounts;
@@ -31,7 +31,7 @@ export interface PodAmounts {
 
 export function podAmounts(pod: Pod): PodAmounts {
   const spec = withEffectiveRequests(pod);
-  return { requested: amountsOf(podRequests(spec)), estimated: estimate(spec) };
+  return { requested: getAmounts(podRequests(spec)), estimated: estimate(spec) };
 }
 
 function estimate(spec: PodSpec): { cpu: number; memory: number } {
@@ -44,8 +44,8 @@ function estimate(spec: PodSpec): { cpu: number; memory: number } {
   return { cpu: quantityMilliValue(total["cpu"]), memory: quantityValue(total["memory"]) };
 }
 
-export function allocatableOf(node: Node): Amounts {
-  return amountsOf(node.status?.allocatable ?? node.status?.capacity);
+export function getAllocatable(node: Node): Amounts {
+  return getAmounts(node.status?.allocatable ?? node.status?.capacity);
 }
 
 export function addInto(total: Amounts, part: Amounts, sign: 1 | -1): void {

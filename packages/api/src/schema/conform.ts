@@ -12,7 +12,7 @@ import { MAX_DEPTH, MAX_LIST_ITEMS, MAX_PROBLEMS, tooLarge } from "../limits.ts"
 import { roundedToMilli } from "../quantity.ts";
 import { recordDisabledField, recordEmpty, recordNullBytes, recordUnsetQuantity } from "./as-sent.ts";
 import { checkScalar, MISMATCH, ScalarError } from "./scalars.ts";
-import { type Field, goTypeName, isSchemaUnion, JSON_SCHEMA, type StructType, structOf, zeroOf } from "./schema.ts";
+import { type Field, getStruct, getZero, goTypeName, isSchemaUnion, JSON_SCHEMA, type StructType } from "./schema.ts";
 
 /** The body can't be an object of this kind. The message begins with `json: cannot unmarshal …`. */
 export class DecodeError extends Error {
@@ -145,7 +145,7 @@ class Walk implements ConformResult {
   private element(type: StructType, field: Field, value: unknown): unknown {
     if (field.ref !== undefined) {
       if (!isObject(value)) return this.recordError(() => this.mismatch(type, value, goTypeName(field, true)));
-      this.struct(structOf(field.ref), value);
+      this.struct(getStruct(field.ref), value);
       return value;
     }
     // An error in a bytes field doesn't replace an earlier one, so skip the check.
@@ -194,7 +194,7 @@ class Walk implements ConformResult {
     const reported = this.unknown.length;
     const earlier = this.mismatched;
     this.mismatched = undefined;
-    const schema = structOf(JSON_SCHEMA);
+    const schema = getStruct(JSON_SCHEMA);
     if (isObject(value)) this.struct(schema, value);
     const holdsNames = scalar === "schemaOrStrings";
     for (const [index, sent] of Array.isArray(value) ? value.entries() : []) {
@@ -235,16 +235,16 @@ const hasCustomUnmarshaler = ({ scalar }: Field): boolean => CUSTOM_UNMARSHALERS
 
 /** Returns the value that Go decodes a null item to. */
 function emptyElement(field: Field): unknown {
-  if (field.ref !== undefined) return emptyStruct(structOf(field.ref));
+  if (field.ref !== undefined) return emptyStruct(getStruct(field.ref));
   if (field.scalar === "bytes") return "";
-  return zeroOf(field) ?? null;
+  return getZero(field) ?? null;
 }
 
 /** Adds the fields that upstream always writes, because readers of the object rely on them. */
 function fillAlways(type: StructType, tree: Tree): void {
   for (const field of type.always) {
     if (tree[field.json] !== undefined) continue;
-    tree[field.json] = field.ref === undefined ? zeroOf(field) : emptyStruct(structOf(field.ref));
+    tree[field.json] = field.ref === undefined ? getZero(field) : emptyStruct(getStruct(field.ref));
     if (field.scalar === "quantity") recordUnsetQuantity(tree);
   }
 }

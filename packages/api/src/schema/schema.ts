@@ -139,7 +139,7 @@ export function findStruct(full: string): StructType | undefined {
 }
 
 /** Returns the struct type with this full name, which must exist. */
-export function structOf(full: string): StructType {
+export function getStruct(full: string): StructType {
   const type = findStruct(full);
   assert(type, `no type ${full} in the schema`);
   return type;
@@ -185,7 +185,7 @@ function build(name: string, bare: string, declaredFields: Field[], atomic: bool
   for (const field of declaredFields) {
     if (!field.inline || field.ref === undefined) fields.set(field.json, field);
     else {
-      const { bare, fields: inlined } = structOf(field.ref);
+      const { bare, fields: inlined } = getStruct(field.ref);
       for (const inner of inlined.values()) fields.set(inner.json, { ...inner, within: [bare, ...inner.within] });
     }
   }
@@ -197,7 +197,7 @@ function build(name: string, bare: string, declaredFields: Field[], atomic: bool
 function isAlwaysWritten(field: Field): boolean {
   if (field.container !== "one" || field.pointer) return false;
   if (field.ref !== undefined || field.scalar === "quantity") return true;
-  return !field.omitEmpty && zeroOf(field) !== undefined;
+  return !field.omitEmpty && getZero(field) !== undefined;
 }
 
 const ZEROS: Partial<Record<Scalar, string | number | boolean>> = {
@@ -211,7 +211,7 @@ const ZEROS: Partial<Record<Scalar, string | number | boolean>> = {
 };
 
 /** Returns the zero value that Go serializes for an unset scalar, or undefined if it writes null or omits it. */
-export const zeroOf = (field: Field): string | number | boolean | undefined => field.scalar && ZEROS[field.scalar];
+export const getZero = (field: Field): string | number | boolean | undefined => field.scalar && ZEROS[field.scalar];
 
 /** Returns the Go type for upstream's messages: "v1.PodSpec", "[]v1.Container", "map[string]string" or "int32". */
 export function goTypeName(field: Field, inner = false): string {

@@ -2,7 +2,7 @@
 import { jsonEqual } from "../json-equal.ts";
 import { compareQuantity, parseQuantity } from "../quantity.ts";
 import { isObject } from "./conform.ts";
-import { type Field, structOf } from "./schema.ts";
+import { type Field, getStruct } from "./schema.ts";
 
 /**
  * Returns whether two values are equal except for how their quantities are written.
@@ -10,7 +10,7 @@ import { type Field, structOf } from "./schema.ts";
  */
 export function semanticEqual(type: string, a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  const { fields } = structOf(type);
+  const { fields } = getStruct(type);
   return sameMembers(a, b, (one, other, name) => sameField(fields.get(name), one, other));
 }
 

@@ -1,15 +1,15 @@
 /** What Go writes for fields that have never been set. */
 import { emptyStruct, isObject } from "./conform.ts";
-import { type Field, type StructType, structOf, zeroOf } from "./schema.ts";
+import { type Field, getStruct, getZero, type StructType } from "./schema.ts";
 
 export function unsetValue(field: Field): unknown {
   const one = field.container === "one";
   if (field.pointer) return field.omitEmpty ? undefined : null;
-  if (one && field.ref !== undefined) return emptyStruct(structOf(field.ref));
+  if (one && field.ref !== undefined) return emptyStruct(getStruct(field.ref));
   // Quantities and times are structs in Go, which omitempty doesn't omit. Only creationTimestamp has omitzero.
   const isStruct = one && ["quantity", "time", "microtime"].includes(field.scalar ?? "") && field.json !== "creationTimestamp";
   if (field.omitEmpty && !isStruct) return undefined;
-  return (one ? zeroOf(field) : undefined) ?? null;
+  return (one ? getZero(field) : undefined) ?? null;
 }
 
 /** The members of a type that Go writes as null while they are unset, and those whose own members may be such. */
@@ -29,7 +29,7 @@ function nullableOf(type: StructType): Nullable {
     nullables.set(type, { names, inner: fields });
     const hasNulls = (field: Field): boolean => {
       if (field.ref === undefined) return false;
-      const { names, inner } = nullableOf(structOf(field.ref));
+      const { names, inner } = nullableOf(getStruct(field.ref));
       return names.length > 0 || inner.length > 0;
     };
     known = { names, inner: fields.filter(hasNulls) };
@@ -47,7 +47,7 @@ export function addNulls(type: StructType, tree: Record<string, unknown>, emptyT
   for (const { json, container, ref } of inner) {
     const value = tree[json];
     if (typeof value !== "object" || value === null || ref === undefined) continue;
-    const struct = structOf(ref);
+    const struct = getStruct(ref);
     for (const one of container === "one" ? [value] : Object.values(value)) if (isObject(one)) addNulls(struct, one, emptyToo);
   }
   for (const name of names) {
@@ -67,7 +67,7 @@ export function dropUnset(type: StructType, tree: Record<string, unknown>): void
     if (field === undefined) continue;
     if (value === null || (field.container === "list" && Array.isArray(value) && value.length === 0)) delete tree[name];
     else if (field.ref !== undefined && typeof value === "object") {
-      const inner = structOf(field.ref);
+      const inner = getStruct(field.ref);
       for (const one of field.container === "one" ? [value] : Object.values(value)) if (isObject(one)) dropUnset(inner, one);
     }
   }

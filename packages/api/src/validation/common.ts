@@ -5,7 +5,7 @@ import { internalForm } from "../internal/form.ts";
 import { cloneJson, jsonEqual } from "../json-equal.ts";
 import { validateLabels } from "../meta/validate.ts";
 import { dns1123SubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../names.ts";
-import { structOf } from "../schema/schema.ts";
+import { getStruct } from "../schema/schema.ts";
 import { semanticEqual } from "../schema/semantic-equal.ts";
 import { dropUnset } from "../schema/unset.ts";
 import type { Int64, LabelSelector } from "../types.ts";
@@ -40,7 +40,7 @@ export function immutableStruct(type: string, field: string, value: object | und
   if (jsonEqual(value, old)) return;
   // Upstream treats empty and nil lists as equal. On update, the old value already has no empty lists.
   const copy = cloneJson(value);
-  if (copy) dropUnset(structOf(type), copy as Record<string, unknown>);
+  if (copy) dropUnset(getStruct(type), copy as Record<string, unknown>);
   if (!semanticEqual(type, copy, old)) errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
 }
 

@@ -8,7 +8,7 @@ import { matchesLabelSelector } from "../selectors.ts";
 import { BETA_STORAGE_CLASS, BOUND_BY_CONTROLLER } from "./annotations.ts";
 
 /** Returns the name of the class. "" means that there is none, and undefined that the cluster's default class is used. */
-export function storageClassOf({ metadata, spec }: PersistentVolumeClaim | PersistentVolume): string | undefined {
+export function getStorageClass({ metadata, spec }: PersistentVolumeClaim | PersistentVolume): string | undefined {
   return metadata.annotations?.[BETA_STORAGE_CLASS] ?? spec?.storageClassName;
 }
 
@@ -16,7 +16,7 @@ export const storageRequest = (claim: PersistentVolumeClaim): string => claim.sp
 export const storageCapacity = (volume: PersistentVolume): string => volume.spec?.capacity?.["storage"] ?? "0";
 
 /** Returns the class for claims that don't name one. */
-export const defaultStorageClassOf = (classes: readonly StorageClass[]): StorageClass | undefined =>
+export const findDefaultStorageClass = (classes: readonly StorageClass[]): StorageClass | undefined =>
   newestDefault(classes, DEFAULT_STORAGE_CLASS);
 
 /** Returns whether the volume's claimRef refers to the claim. If a user pre-bound it without a UID, only the name has to match. */
@@ -58,7 +58,7 @@ const attributesClassOf = ({ spec }: PersistentVolume | PersistentVolumeClaim): 
 export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (volume.metadata.deletionTimestamp) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (!isLargeEnough(volume, claim)) return "requested PV is too small";
-  if ((storageClassOf(volume) ?? "") !== (storageClassOf(claim) ?? "")) return "storageClassName does not match";
+  if ((getStorageClass(volume) ?? "") !== (getStorageClass(claim) ?? "")) return "storageClassName does not match";
   if (attributesClassOf(volume) !== attributesClassOf(claim)) return "volumeAttributesClassName does not match";
   if (!sameVolumeMode(volume, claim)) return "incompatible volumeMode";
   return offersAccess(volume, claim) ? undefined : "incompatible accessMode";
@@ -98,7 +98,7 @@ export function findVolumeFor<V extends PersistentVolume>(
     (volume) =>
       !volume.spec?.claimRef &&
       isAvailablePhase(volume.status?.phase) &&
-      (storageClassOf(volume) ?? "") === (storageClassOf(claim) ?? "") &&
+      (getStorageClass(volume) ?? "") === (getStorageClass(claim) ?? "") &&
       (!claim.spec?.selector || matchesLabelSelector(claim.spec.selector, volume.metadata.labels)) &&
       (!node || isReachableFrom(volume, node)),
   );

@@ -9,7 +9,7 @@ export function normalizeInt64(value: bigint): number | bigint {
   return Number.isSafeInteger(rounded) ? rounded : value;
 }
 
-export const incremented = (value: number | bigint): number | bigint => normalizeInt64(BigInt(value) + 1n);
+export const incrementInt64 = (value: number | bigint): number | bigint => normalizeInt64(BigInt(value) + 1n);
 
 /** Returns whether the value fits in an int64. */
 export const isInt64 = (value: bigint): boolean => value === BigInt.asIntN(64, value);

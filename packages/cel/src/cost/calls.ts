@@ -7,7 +7,7 @@ import type { Overload } from "../functions.ts";
 import { type CelType, typeText } from "../types.ts";
 import { type Estimate, type Estimator, inner } from "./estimate.ts";
 import { FUNCTIONS } from "./functions.ts";
-import { eitherSize, MAX, PATTERN, plus, type Size, scaled, TRAVERSAL, times } from "./size.ts";
+import { eitherSize, MAX, PATTERN, plus, type Size, scaleCost, TRAVERSAL, times } from "./size.ts";
 
 /** The cost of a call without its arguments. */
 export interface CallCost {
@@ -18,12 +18,12 @@ export interface CallCost {
 /** Estimates a call. If there is a receiver, it is the first element of `args`. */
 export type CallEstimator = (args: readonly Estimate[], overload: Overload) => CallCost;
 
-export const textCost = ({ size }: Estimate, factor = TRAVERSAL): number => scaled(size.max, factor);
+export const textCost = ({ size }: Estimate, factor = TRAVERSAL): number => scaleCost(size.max, factor);
 /** The cost of matching: the text is read once, and the work for each character is in proportion to the pattern's length. */
 export const patternCost = (text: Estimate, pattern: Estimate): number =>
-  times(scaled(plus(text.size.max, 1), TRAVERSAL), scaled(pattern.size.max, PATTERN));
+  times(scaleCost(plus(text.size.max, 1), TRAVERSAL), scaleCost(pattern.size.max, PATTERN));
 /** The cost of comparing two values. It ends at the latest with the shorter one. */
-export const compareCost = (a: Estimate, b: Estimate): number => scaled(Math.min(a.size.max, b.size.max), TRAVERSAL);
+export const compareCost = (a: Estimate, b: Estimate): number => scaleCost(Math.min(a.size.max, b.size.max), TRAVERSAL);
 
 export function estimateCall(estimator: Estimator, node: Extract<Node, { kind: "call" }>): Estimate {
   const resolved = estimator.checked.calls.get(node);
@@ -64,7 +64,7 @@ function joined(name: string, [a, b]: readonly Estimate[]): Estimate["entries"] 
  * Returns the type and the greatest size of a list's elements. Each is undefined if it is unknown. As in Kubernetes' libraries, only
  * a declaration can limit the size, even if the expression itself creates the list.
  */
-export function elementOf({ declared, type }: Estimate): { type: CelType | undefined; max: number | undefined } {
+export function getElement({ declared, type }: Estimate): { type: CelType | undefined; max: number | undefined } {
   const of = declared && inner(declared);
   const max = of && "maxSize" in of ? of.maxSize : undefined;
   return { type: type.kind === "list" ? type.element : undefined, max };

@@ -132,7 +132,7 @@ export class Estimator {
   /** Returns the estimate for a value at the end of a path. `declared` is null if the path leads to nothing declared. */
   private reached(node: Node, cost: number, declared: CelType | null | undefined, known?: Size, entries?: Estimate["entries"]): Estimate {
     const type = this.typeOf(node);
-    const size = sizeOf({ declared, type, size: known, entries });
+    const size = getVariableSize({ declared, type, size: known, entries });
     return { cost, size, type, declared, entries };
   }
 
@@ -220,7 +220,7 @@ export class Estimator {
 }
 
 /** Returns a variable's size. Its declaration takes precedence. */
-export const sizeOf = ({ declared, type, size }: Local): Size =>
+export const getVariableSize = ({ declared, type, size }: Local): Size =>
   declared ? upTo(declaredMax(declared)) : isScalar(type) ? ONE : (size ?? UNKNOWN);
 
 /** Returns the greatest size of a type's values, or 0 if the type has no limit. */

@@ -1,9 +1,9 @@
 /** The estimates for all functions that don't simply cost 1, by name. */
 import { assert, hasAtLeast, type Indexes } from "@flotilla/base";
 import { type CelType, typeText } from "../types.ts";
-import { type CallCost, type CallEstimator, compareCost, elementOf, patternCost, textCost } from "./calls.ts";
+import { type CallCost, type CallEstimator, compareCost, getElement, patternCost, textCost } from "./calls.ts";
 import type { Estimate } from "./estimate.ts";
-import { addSizes, exactly, MAX, multiplySizes, ONE, plus, type Size, scaled, TRAVERSAL, times, upTo } from "./size.ts";
+import { addSizes, exactly, MAX, multiplySizes, ONE, plus, type Size, scaleCost, TRAVERSAL, times, upTo } from "./size.ts";
 
 /** The cost of one authorization check, which looks through roles and bindings. One expression can afford two of them. */
 const CHECK_COST = 350_000;
@@ -41,15 +41,15 @@ const compares = taking(2, (args, { parameters }) => ({
 
 /** For functions that look at each element once. Strings and bytes cost more, because comparing reads them. */
 const walks = taking(1, ([list]) => {
-  const { type, max } = elementOf(list);
+  const { type, max } = getElement(list);
   if (!type) return { cost: textCost(list) }; // the indexOf of strings
-  const each = isText(typeText(type)) ? plus(1, scaled(max ?? MAX, TRAVERSAL)) : 1;
+  const each = isText(typeText(type)) ? plus(1, scaleCost(max ?? MAX, TRAVERSAL)) : 1;
   return { cost: times(list.size.max, each) };
 });
 
 /** The cost of the call itself and of a new list for the result. */
 const NEW_LIST_COST = 11;
-const makesList = (size: Size, factor = 1): CallCost => ({ cost: plus(scaled(size.max, factor), NEW_LIST_COST), size });
+const makesList = (size: Size, factor = 1): CallCost => ({ cost: plus(scaleCost(size.max, factor), NEW_LIST_COST), size });
 /** Returns the value of a constant integer, or `otherwise` for any other expression. */
 const numberOr = ({ literal }: Estimate, otherwise: number): number =>
   typeof literal === "bigint" ? Math.max(Number(literal), 0) : otherwise;
@@ -63,12 +63,12 @@ export const comparesAll = ({ size }: Estimate, item: CelType | undefined): Call
 
 /** For functions of sets, which are lists. They search for each element of one list in the other. */
 const crosses = (factor: number): CallEstimator =>
-  taking(2, ([a, b]) => ({ cost: plus(scaled(times(a.size.max, b.size.max), factor), 1) }));
+  taking(2, ([a, b]) => ({ cost: plus(scaleCost(times(a.size.max, b.size.max), factor), 1) }));
 
 const adds = taking(2, ([a, b], { result }) => {
   const size = addSizes(a.size, b.size);
   if (result.kind === "list") return { cost: 1, size };
-  return isText(typeText(result)) ? { cost: scaled(size.max, TRAVERSAL), size } : { cost: 1 };
+  return isText(typeText(result)) ? { cost: scaleCost(size.max, TRAVERSAL), size } : { cost: 1 };
 });
 
 const replaces = taking(3, ([text, old, by]) => ({
@@ -101,12 +101,12 @@ const splits = taking(1, ([text, , limit]) => {
 });
 
 const joins = taking(1, ([list, separator]) => {
-  const { type, max = MAX } = elementOf(list);
+  const { type, max = MAX } = getElement(list);
   // The elements of a value that isn't known to be a list count as empty.
   const items = multiplySizes(list.size, upTo(type ? max : 0));
   const between = { min: Math.max(list.size.min - 1, 0), max: Math.max(list.size.max - 1, 0) };
   const size = separator ? addSizes(items, multiplySizes(separator.size, between)) : items;
-  return { cost: scaled(size.max, TRAVERSAL), size };
+  return { cost: scaleCost(size.max, TRAVERSAL), size };
 });
 
 const contains = taking(2, ([text, part]) => ({ cost: times(textCost(text), textCost(part)) }));
@@ -118,7 +118,7 @@ const quotes = taking(1, ([text]) => ({
 /** For functions that compare two addresses. An argument that is a string has to be parsed first. */
 const containsAddress = (more: number): CallEstimator =>
   taking(2, (args, { parameters }) => ({
-    cost: plus(scaled(2 * MAX_ADDRESS, TRAVERSAL) + more, isNamed(parameters[1], "string") ? textCost(args[1]) : 0),
+    cost: plus(scaleCost(2 * MAX_ADDRESS, TRAVERSAL) + more, isNamed(parameters[1], "string") ? textCost(args[1]) : 0),
   }));
 
 /** string(bytes) and bytes(string) read their whole argument. A character takes up to four bytes. */
@@ -169,7 +169,7 @@ export const FUNCTIONS: ReadonlyMap<string, CallEstimator> = new Map<string, Cal
   ["ip", taking(1, (args, overload) => (typeText(args[0].type) === "string" ? reads(args, overload) : { cost: 1 }))],
   ["ip.isCanonical", taking(1, ([text]) => ({ cost: textCost(text, 2 * TRAVERSAL) }))],
   ["containsIP", containsAddress(0)],
-  ["containsCIDR", containsAddress(scaled(MAX_ADDRESS, TRAVERSAL) + 1)],
+  ["containsCIDR", containsAddress(scaleCost(MAX_ADDRESS, TRAVERSAL) + 1)],
   ["validate", taking(2, ([, text]) => ({ cost: times(textCost(text), MAX_FORMAT_PATTERN / 4) }))],
   ["check", () => ({ cost: CHECK_COST })],
   ["size", () => ({ cost: 1, size: ONE })],

@@ -7,7 +7,7 @@
  */
 import type { Comprehension, Macro } from "../ast.ts";
 import type { CelType } from "../types.ts";
-import { type Estimate, type Estimator, type Local, sizeOf } from "./estimate.ts";
+import { type Estimate, type Estimator, getVariableSize, type Local } from "./estimate.ts";
 import { comparesAll } from "./functions.ts";
 import { ONE, plus, times, upTo } from "./size.ts";
 
@@ -51,7 +51,7 @@ export function estimateLoop(estimator: Estimator, node: Comprehension): Estimat
       const sorting = comparesAll(range, body.type);
       return estimator.newValue(node, plus(plus(cost, BIND_COST), sorting.cost), sorting.size);
     }
-    const item = node.macro === "filter" ? sizeOf(variables[node.first]!) : body.size;
+    const item = node.macro === "filter" ? getVariableSize(variables[node.first]!) : body.size;
     return estimator.newValue(node, cost, range.size, makes === "list" ? { key: ONE, value: upTo(item.max) } : undefined);
   });
 }

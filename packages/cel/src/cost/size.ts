@@ -30,4 +30,4 @@ export const TRAVERSAL = 0.1;
 export const PATTERN = 0.25;
 
 /** Returns the cost of `size` things at `factor` units each, rounded up. */
-export const scaled = (size: number, factor: number): number => Math.min(Math.ceil(size * factor), MAX);
+export const scaleCost = (size: number, factor: number): number => Math.min(Math.ceil(size * factor), MAX);

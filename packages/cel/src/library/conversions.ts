@@ -2,7 +2,7 @@
 import { EvaluationError } from "../errors.ts";
 import { fn, type Library } from "../functions.ts";
 import { formatDuration, formatTimestamp, parseDuration, parseTimestamp } from "../time.ts";
-import { Duration, Timestamp, TypeValue, typeNameOf, type Value } from "../values.ts";
+import { Duration, getTypeName, Timestamp, TypeValue, type Value } from "../values.ts";
 import { int, uint } from "./operators.ts";
 
 const ENCODER = new TextEncoder();
@@ -107,5 +107,5 @@ export const CONVERSIONS: Library = [
   fn("duration", "string -> duration", ([text]) => parsed("google.protobuf.Duration", () => parseDuration(text))),
   fn("duration", "int -> duration", ([nanos]) => new Duration(nanos)),
   fn("dyn", "A -> dyn", ([value]) => value),
-  fn("type", "A -> type", ([value]) => new TypeValue(typeNameOf(value as Value))),
+  fn("type", "A -> type", ([value]) => new TypeValue(getTypeName(value as Value))),
 ];

@@ -1,7 +1,7 @@
 /** Implements "%s has %d".format([…]) of cel-go's strings extension in version 2, with the clauses s, d, f, e, b, o, x, X and %%. */
 import { EvaluationError } from "../errors.ts";
 import { formatDuration, formatTimestamp } from "../time.ts";
-import { Duration, ListValue, MapValue, Timestamp, TypeValue, typeNameOf, Uint, type Value } from "../values.ts";
+import { Duration, getTypeName, ListValue, MapValue, Timestamp, TypeValue, Uint, type Value } from "../values.ts";
 import { doubleText } from "./conversions.ts";
 
 const CLAUSE = /%(?:%|(?:\.(\d+))?(.))|%/gs;
@@ -51,7 +51,7 @@ function checkClause(verb: string | undefined, index: number, count: number): as
  * @param count the number of arguments
  * @throws EvaluationError
  */
-export function* clausesOf(text: string, count: number): Generator<VerbName> {
+export function* parseClauses(text: string, count: number): Generator<VerbName> {
   let index = 0;
   for (const [matched, , verb] of text.matchAll(CLAUSE)) {
     if (matched === "%%") continue;
@@ -77,7 +77,7 @@ export function format(text: string, args: ListValue): string {
     checkClause(verb, next, args.size);
     const value = args.at(next++);
     const isSpecial = value === "NaN" || value === "Infinity" || value === "-Infinity";
-    const problem = typeProblem(verb, value instanceof MapValue ? "map" : typeNameOf(value), isSpecial);
+    const problem = typeProblem(verb, value instanceof MapValue ? "map" : getTypeName(value), isSpecial);
     if (problem) throw new EvaluationError(problem);
     return VERBS[verb].write(value, precision === undefined ? undefined : Math.min(Number(precision), MAX_PRECISION));
   });
@@ -131,7 +131,7 @@ function textOf(value: Value): string {
   if (value instanceof Duration) return formatDuration(value);
   if (value instanceof TypeValue) return value.type;
   if (value instanceof ListValue) return `[${Array.from(value, elementText).join(", ")}]`;
-  if (!(value instanceof MapValue)) throw new EvaluationError(`error during formatting: no formatting function for ${typeNameOf(value)}`);
+  if (!(value instanceof MapValue)) throw new EvaluationError(`error during formatting: no formatting function for ${getTypeName(value)}`);
   const entries = value.pairs().map(([key, item]) => [elementText(key), elementText(item)] as const);
   entries.sort(([a], [b]) => (a < b ? -1 : 1));
   return `{${entries.map((entry) => entry.join(":")).join(", ")}}`;

@@ -4,7 +4,7 @@ import { compare, equal } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
 import { Evaluation, MAX_CALL_COST } from "../evaluation.ts";
 import { fn, type Library, method, type Overload } from "../functions.ts";
-import { ArrayList, ListValue, typeNameOf, type Value } from "../values.ts";
+import { ArrayList, getTypeName, ListValue, type Value } from "../values.ts";
 
 /** The types whose values have an order, so that lists can be sorted by them. */
 export const COMPARABLE = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
@@ -59,7 +59,7 @@ export function sortedBy(items: readonly Value[], keys: readonly Value[], evalua
   chargeComparisons(evaluation, keys);
   const [first] = keys;
   if (first !== undefined && compare(first, first) === undefined) throw new EvaluationError("list elements must be comparable");
-  if (first !== undefined && keys.some((key) => typeNameOf(key) !== typeNameOf(first)))
+  if (first !== undefined && keys.some((key) => getTypeName(key) !== getTypeName(first)))
     throw new EvaluationError("list elements must have the same type");
   const sorted = zip(keys, items).sort(([a], [b]) => compare(a, b)!);
   return new ArrayList(sorted.map(([, item]) => item));

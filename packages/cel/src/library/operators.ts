@@ -1,4 +1,4 @@
-import { compare, equal, sizeOf } from "../equal.ts";
+import { compare, countEntries, equal } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
 import type { Evaluation } from "../evaluation.ts";
 import { fn, type Library, method, type Overload } from "../functions.ts";
@@ -131,7 +131,7 @@ const sizes = [
   ["string", ([text]: [string], evaluation: Evaluation) => BigInt(codePoints(text, evaluation))],
   ["bytes", ([bytes]: [Uint8Array]) => BigInt(bytes.length)],
   ["list<A>", ([list]: [ListValue]) => BigInt(list.size)],
-  ["map<A, B>", ([map]: [MapValue], evaluation: Evaluation) => BigInt(sizeOf(map, evaluation))],
+  ["map<A, B>", ([map]: [MapValue], evaluation: Evaluation) => BigInt(countEntries(map, evaluation))],
 ] as const;
 
 export const OPERATORS: Library = [

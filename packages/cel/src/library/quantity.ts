@@ -29,7 +29,7 @@ function parsed(text: string): Quantity | undefined {
 }
 
 /** Returns the value of `quantity(text)`. @throws EvaluationError */
-export function quantityOf(text: string): QuantityValue {
+export function toQuantityValue(text: string): QuantityValue {
   try {
     return new QuantityValue(parseQuantity(text));
   } catch (error) {
@@ -46,7 +46,7 @@ function integer(quantity: Quantity): bigint {
 }
 
 export const QUANTITIES: Library = [
-  fn("quantity", "string -> kubernetes.Quantity", ([text]) => quantityOf(text)),
+  fn("quantity", "string -> kubernetes.Quantity", ([text]) => toQuantityValue(text)),
   fn("isQuantity", "string -> bool", ([text]) => parsed(text) !== undefined),
   fn("sign", `${NAME} -> int`, ([{ quantity }]) => BigInt(compareQuantity(quantity, ofInt(0n)))),
   method("isInteger", `${NAME} -> bool`, ([{ quantity }]) => isInteger(quantity)),

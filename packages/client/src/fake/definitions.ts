@@ -5,7 +5,7 @@ let builtin: Definitions | undefined;
 const custom = new Map<string, ResourceDefinition>();
 
 /** Returns the definition of a kind. An unknown kind counts as a custom resource whose schema allows every field. */
-export function definitionOf(type: ResourceType<unknown>): ResourceDefinition {
+export function getDefinition(type: ResourceType<unknown>): ResourceDefinition {
   builtin ??= builtinDefinitions();
   return builtin.find(type.group, type.version, type.resource) ?? customDefinitionOf(type);
 }

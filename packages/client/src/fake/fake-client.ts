@@ -1,9 +1,9 @@
 import {
   apiError,
-  apiVersionOf,
   beforeDelete,
   bindingProblem,
   boundPod,
+  getApiVersion,
   type KubeObject,
   type Pod,
   type ResourceDefinition,
@@ -27,9 +27,9 @@ import type {
 import { objectKey } from "../indexer.ts";
 import { Calls, type FakeAction, type Reactor } from "./calls.ts";
 import { Collection } from "./collection.ts";
-import { definitionOf } from "./definitions.ts";
-import { hasFilter, inNamespace, matcherOf } from "./selection.ts";
-import { created, patched, received, seeded, updated, type Written } from "./writes.ts";
+import { getDefinition } from "./definitions.ts";
+import { createMatcher, hasFilter, inNamespace } from "./selection.ts";
+import { applyCreate, applySeed, applyUpdate, decodeReceived, patchObject, type Written } from "./writes.ts";
 
 /**
  * An in-memory API server for tests that implements ApiClient.
@@ -61,10 +61,10 @@ export class FakeApiClient implements ApiClient {
   /** Stores objects including their status, as if they had always existed. */
   seed<T>(type: ResourceType<T>, ...objects: T[]): Stored<T>[] {
     return objects.map((object) => {
-      const def = definitionOf(type);
-      const copy = received(def, object);
+      const def = getDefinition(type);
+      const copy = decodeReceived(def, object);
       if (type.namespaced && !copy.metadata.namespace) throw new Error(`${type.kind} ${copy.metadata.name} needs a namespace`);
-      const stored = seeded(def, copy, this.context(copy.metadata.namespace));
+      const stored = applySeed(def, copy, this.context(copy.metadata.namespace));
       return structuredClone(this.add(type, stored)) as Stored<T>;
     });
   }
@@ -118,7 +118,7 @@ export class FakeApiClient implements ApiClient {
     const from = fresh ? this.version : Number(options.resourceVersion);
     // Keys of the objects that this watch has reported. If one stops matching the filter, the watch reports it as DELETED.
     const shown = new Set(this.select(type, options).map((o) => objectKey(o.metadata)));
-    const matches = matcherOf(type, options);
+    const matches = createMatcher(type, options);
     const events = this.collection(type).hub.watch(from, options.signal);
     if (fresh) for (const object of this.select(type, options)) yield { type: "ADDED", object: object as Stored<T> };
     for await (const event of events) {
@@ -137,14 +137,14 @@ export class FakeApiClient implements ApiClient {
   }
 
   async create<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<Stored<T>> {
-    const def = definitionOf(type);
-    const copy = received(def, object);
+    const def = getDefinition(type);
+    const copy = decodeReceived(def, object);
     if (type.namespaced) copy.metadata.namespace = options.namespace ?? copy.metadata.namespace;
     if (type.namespaced && !copy.metadata.namespace)
       throw apiError("MethodNotAllowed", "the server does not allow this method on the requested resource");
     const { namespace, name } = copy.metadata;
     const { response } = this.calls.record({ verb: "create", resource: type.resource, namespace, name, body: structuredClone(copy) });
-    return structuredClone((response ?? this.add(type, created(def, copy, this.context(namespace)))) as Stored<T>);
+    return structuredClone((response ?? this.add(type, applyCreate(def, copy, this.context(namespace)))) as Stored<T>);
   }
 
   update<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<Stored<T>> {
@@ -159,12 +159,12 @@ export class FakeApiClient implements ApiClient {
     const { namespace, subresource } = options;
     const { response } = this.calls.record({ verb: "patch", resource: type.resource, subresource, namespace, name, body: patch.body });
     if (response) return structuredClone(response as Stored<T>);
-    const def = definitionOf(type);
+    const def = getDefinition(type);
     const old = patch.type === "apply" ? this.find(type, name, namespace) : this.mustFind(type, name, namespace);
     const context = this.context(namespace);
-    const next = patched(def, old, patch, options, context.nowMs);
-    if (!old) return structuredClone(this.add(type, created(def, next, context)) as Stored<T>);
-    return structuredClone(this.write(type, updated(def, next, old, context, subresource)) as Stored<T>);
+    const next = patchObject(def, old, patch, options, context.nowMs);
+    if (!old) return structuredClone(this.add(type, applyCreate(def, next, context)) as Stored<T>);
+    return structuredClone(this.write(type, applyUpdate(def, next, old, context, subresource)) as Stored<T>);
   }
 
   async createSubresource<R = KubeObject>(
@@ -221,12 +221,13 @@ export class FakeApiClient implements ApiClient {
     const { response } = this.calls.record({ verb: "update", resource: type.resource, subresource, namespace, name, body });
     if (response) return response as KubeObject;
     const old = this.mustFind(type, name ?? "", namespace);
-    const def = definitionOf(type);
+    const def = getDefinition(type);
     const context = this.context(namespace);
-    if (subresource !== "scale") return structuredClone(this.write(type, updated(def, received(def, body), old, context, subresource)));
+    if (subresource !== "scale")
+      return structuredClone(this.write(type, applyUpdate(def, decodeReceived(def, body), old, context, subresource)));
     const next = structuredClone(old);
     scaleViewOf(type).set(next, body);
-    return scaleViewOf(type).get(this.write(type, updated(def, next, old, context, undefined)));
+    return scaleViewOf(type).get(this.write(type, applyUpdate(def, next, old, context, undefined)));
   }
 
   private add(type: ResourceType<unknown>, object: KubeObject): KubeObject {
@@ -234,7 +235,7 @@ export class FakeApiClient implements ApiClient {
     if (this.collection(type).get(namespace, name!)) {
       throw apiError("AlreadyExists", `${type.resource} "${name}" already exists`, { name, kind: type.resource });
     }
-    return this.collection(type).put({ ...object, apiVersion: apiVersionOf(type), kind: type.kind });
+    return this.collection(type).put({ ...object, apiVersion: getApiVersion(type), kind: type.kind });
   }
 
   private write(type: ResourceType<unknown>, { kind, object }: Written): KubeObject {
@@ -244,7 +245,7 @@ export class FakeApiClient implements ApiClient {
   }
 
   private remove(type: ResourceType<unknown>, old: KubeObject, options: DeleteOptions): void {
-    const { action, object } = beforeDelete(definitionOf(type), old, options, this.context(old.metadata.namespace));
+    const { action, object } = beforeDelete(getDefinition(type), old, options, this.context(old.metadata.namespace));
     if (action === "remove") this.collection(type).remove(object);
     else if (action === "mark") this.collection(type).put(object);
   }
@@ -252,7 +253,7 @@ export class FakeApiClient implements ApiClient {
   private select(type: ResourceType<unknown>, options: ListOptions): KubeObject[] {
     return this.collection(type)
       .all()
-      .filter(matcherOf(type, options))
+      .filter(createMatcher(type, options))
       .map((o) => structuredClone(o));
   }
 
@@ -281,7 +282,7 @@ export class FakeApiClient implements ApiClient {
 }
 
 function scaleViewOf(type: ResourceType<unknown>): NonNullable<ResourceDefinition["scale"]> {
-  const { scale } = definitionOf(type);
+  const { scale } = getDefinition(type);
   if (!scale) throw apiError("NotFound", `${type.resource}/scale not found`);
   return scale;
 }

@@ -1,10 +1,10 @@
 import { type KubeObject, parseFieldSelector, parseLabelSelector, type ResourceType } from "@flotilla/api";
 import type { ListOptions } from "../client.ts";
-import { definitionOf } from "./definitions.ts";
+import { getDefinition } from "./definitions.ts";
 
 /** Returns a predicate for the namespace and selectors in these options. */
-export function matcherOf(type: ResourceType<unknown>, options: ListOptions): (object: KubeObject) => boolean {
-  const fields = parseFieldSelector(definitionOf(type), options.fieldSelector ?? "");
+export function createMatcher(type: ResourceType<unknown>, options: ListOptions): (object: KubeObject) => boolean {
+  const fields = parseFieldSelector(getDefinition(type), options.fieldSelector ?? "");
   const labels = parseLabelSelector(options.labelSelector ?? "");
   return (object) => inNamespace(object, options) && fields.matches(object) && labels.matches(object.metadata.labels);
 }

@@ -20,12 +20,12 @@ import type { Patch, PatchOptions } from "../client.ts";
 export type Written = { kind: "unchanged" | "stored" | "removed"; object: KubeObject };
 
 /** Returns the object as the server reads it from a request. Unknown fields are errors. */
-export function received(def: ResourceDefinition, object: unknown): KubeObject {
+export function decodeReceived(def: ResourceDefinition, object: unknown): KubeObject {
   return decodeTree(def, JSON.parse(JSON.stringify(object)), "Strict").object;
 }
 
 /** Returns a new object as the server stores it. @throws ApiError Invalid */
-export function created(def: ResourceDefinition, object: KubeObject, context: WriteContext): KubeObject {
+export function applyCreate(def: ResourceDefinition, object: KubeObject, context: WriteContext): KubeObject {
   checkIdentity(def, object, { namespace: context.namespace });
   applyDefaults(def, object);
   beforeCreate(def, object, context);
@@ -35,7 +35,7 @@ export function created(def: ResourceDefinition, object: KubeObject, context: Wr
 /**
  * Returns an object that tests store as if it had always existed. It keeps its status and all of its metadata.
  */
-export function seeded(def: ResourceDefinition, object: KubeObject, context: WriteContext): KubeObject {
+export function applySeed(def: ResourceDefinition, object: KubeObject, context: WriteContext): KubeObject {
   applyDefaults(def, object);
   const { metadata } = object;
   metadata.uid ??= context.newUid();
@@ -45,7 +45,7 @@ export function seeded(def: ResourceDefinition, object: KubeObject, context: Wri
 }
 
 /** Returns the new version of a stored object. @throws ApiError Invalid or Conflict */
-export function updated(
+export function applyUpdate(
   def: ResourceDefinition,
   object: KubeObject,
   old: KubeObject,
@@ -66,7 +66,7 @@ export function updated(
 }
 
 /** Returns the object after a patch, or a new object if server-side apply finds none. */
-export function patched(
+export function patchObject(
   def: ResourceDefinition,
   old: KubeObject | undefined,
   patch: Patch,

@@ -3,7 +3,7 @@ import { Backoff, beforeFirst, type Clock, type Logger, type Random } from "@flo
 import type { Dial } from "@flotilla/rpc";
 import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/api";
 import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } from "../client.ts";
-import { decode, deleteBody, encode, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
+import { addTypeMeta, decode, deleteBody, encode, PATCH_CONTENT_TYPES, withTypeMeta } from "../codec.ts";
 import { bearerToken, impersonationHeaders, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
 import type { ClientMetrics } from "../metrics.ts";
@@ -51,7 +51,7 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
         continue: options.continue ?? "",
       };
       const reply = await callUnary(call, true, ApiService.list, request, options.signal);
-      const items = reply.items.map((bytes) => typed(type, decode<Stored<T>>(bytes)));
+      const items = reply.items.map((bytes) => addTypeMeta(type, decode<Stored<T>>(bytes)));
       return { resourceVersion: reply.resourceVersion, ...(reply.continue ? { continue: reply.continue } : {}), items };
     },
     watch: (type, options = {}) => {

@@ -4,7 +4,7 @@ import { type CallOptions, isUnsent, type RpcError, type UnaryMethod } from "@fl
 import { ApiService } from "@flotilla/rpc/api";
 import type { TokenSource } from "../credentials.ts";
 import type { ClientMetrics } from "../metrics.ts";
-import { fromRpcError, shouldFailOver, statusCodeOf } from "./errors.ts";
+import { fromRpcError, getStatusCode, shouldFailOver } from "./errors.ts";
 import type { ServerPool } from "./servers.ts";
 
 export interface CallDeps {
@@ -43,7 +43,7 @@ export async function callUnary<Q, R>(
   const { clock, servers, metrics } = deps;
   const backoff = deps.backoff();
   const attempts = servers.size * 2;
-  const caller = await callerOf(deps);
+  const caller = await getCallerMetadata(deps);
   const httpMethod = HTTP_METHODS.get(method) ?? "GET";
   const startedMs = clock.monotonic();
   let host = servers.address(servers.index);
@@ -59,7 +59,7 @@ export async function callUnary<Q, R>(
         metrics?.attempted(httpMethod, host, httpMethod === "POST" ? 201 : 200);
         return reply;
       } catch (error) {
-        metrics?.attempted(httpMethod, host, statusCodeOf(error));
+        metrics?.attempted(httpMethod, host, getStatusCode(error));
         if (signal?.aborted) throw apiError("Timeout", "the request was cancelled");
         last = (error as Error).message;
         const unsent = isUnsent(error);
@@ -77,7 +77,7 @@ export async function callUnary<Q, R>(
 }
 
 /** Returns the metadata that identifies the caller. */
-export async function callerOf({ tokens, userAgent, impersonation }: CallDeps): Promise<CallOptions> {
+export async function getCallerMetadata({ tokens, userAgent, impersonation }: CallDeps): Promise<CallOptions> {
   const token = await tokens.current();
   return { userAgent, authorization: token === undefined ? undefined : `Bearer ${token}`, impersonation };
 }

@@ -30,7 +30,7 @@ export function fromRpcError(error: RpcError): ApiError {
 const NO_RESPONSE_CODES: readonly Code[] = [Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED];
 
 /** Returns the HTTP status code that is equivalent to the error of a call, or undefined if the server did not respond. */
-export function statusCodeOf(error: unknown): number | undefined {
+export function getStatusCode(error: unknown): number | undefined {
   if (!(error instanceof RpcError)) return undefined;
   return !grpcToApiStatus(error) && NO_RESPONSE_CODES.includes(error.code) ? undefined : fromRpcError(error).code;
 }

@@ -4,8 +4,8 @@ import { ApiService, type WatchRequest } from "@flotilla/rpc/api";
 import type { WatchEvent } from "../client.ts";
 import { decode } from "../codec.ts";
 import { decodeEvent } from "../watch-event.ts";
-import { type CallDeps, callerOf, rejection } from "./call.ts";
-import { shouldFailOver, statusCodeOf } from "./errors.ts";
+import { type CallDeps, getCallerMetadata, rejection } from "./call.ts";
+import { getStatusCode, shouldFailOver } from "./errors.ts";
 
 /**
  * Parses the objects as soon as a message arrives. An idle generator keeps its last message, and as bytes, that would hold on to 64 kB of
@@ -28,7 +28,7 @@ export async function* grpcWatch<T>(deps: CallDeps, request: WatchRequest, signa
     metrics = undefined;
   };
   try {
-    const caller = await callerOf(deps);
+    const caller = await getCallerMetadata(deps);
     const channel = await servers.ready();
     for await (const events of channel.replies(WATCH, request, { ...caller, signal })) {
       count(200);
@@ -37,7 +37,7 @@ export async function* grpcWatch<T>(deps: CallDeps, request: WatchRequest, signa
     count(200);
   } catch (error) {
     if (signal?.aborted) return;
-    count(statusCodeOf(error));
+    count(getStatusCode(error));
     if (error instanceof ApiError) throw error;
     if (shouldFailOver(error as RpcError)) servers.failed(index, (error as Error).message);
     throw rejection(deps, error as RpcError);

@@ -1,7 +1,7 @@
 import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
 import { beforeFirst, type Clock } from "@flotilla/base";
 import type { ApiClient, DeleteOptions, ListOptions, WriteOptions } from "../client.ts";
-import { deleteBody, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
+import { addTypeMeta, deleteBody, PATCH_CONTENT_TYPES, withTypeMeta } from "../codec.ts";
 import type { TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
 import type { ClientMetrics } from "../metrics.ts";
@@ -43,7 +43,7 @@ export function createRestClient(
       return {
         resourceVersion: list.metadata?.resourceVersion ?? "",
         ...(list.metadata?.continue ? { continue: list.metadata.continue } : {}),
-        items: (list.items ?? []).map((item) => typed(type, item)),
+        items: (list.items ?? []).map((item) => addTypeMeta(type, item)),
       };
     },
     watch: (type, options = {}) => {

@@ -1,9 +1,9 @@
-import { apiVersionOf, type ResourceType } from "@flotilla/api";
+import { getApiVersion, type ResourceType } from "@flotilla/api";
 
 /** Returns a path such as "/api/v1/namespaces/default/pods/a/status" (API conventions, "Resources"). */
 export function resourcePath(type: ResourceType<unknown>, namespace?: string, name?: string, subresource?: string): string {
   const root = type.group === "" ? "/api" : "/apis";
-  const parts = [root, apiVersionOf(type)];
+  const parts = [root, getApiVersion(type)];
   if (type.namespaced && namespace) parts.push("namespaces", encodeURIComponent(namespace));
   parts.push(type.resource);
   if (name) parts.push(encodeURIComponent(name));

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, joinHostPort } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { type Install, installDirsOf } from "../install.ts";
+import { getInstallDirs, type Install } from "../install.ts";
 import type { Layout } from "../layout.ts";
 import { componentImage } from "../manifests/component-images.ts";
 import type { ClusterSpec } from "../spec.ts";
@@ -31,7 +31,7 @@ export function createAddonConfig(spec: ClusterSpec, layout: Layout, install: In
     image: (component: string) => componentImage(component, spec),
     // Each replica needs its own node. Nodes with user-defined taints don't count, since DNS may not tolerate them.
     dnsReplicas: Math.max(1, Math.min(DNS_REPLICAS, spec.nodes.filter(({ taints = [] }) => taints.length === 0).length)),
-    installDirs: installDirsOf(install),
+    installDirs: getInstallDirs(install),
     // The relay forwards queries to the host's name servers.
     upstreamDns: joinHostPort(spec.loadBalancer, 53),
   };

@@ -4,8 +4,8 @@ import { escapeContainerArg, urlHost } from "@flotilla/base";
 import { failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
 import { largeClusterEnv } from "../install.ts";
-import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
-import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress, nodeCountOf } from "../spec.ts";
+import { getFamilies, isIPv6Only, rangesText } from "../network.ts";
+import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress, getNodeCount } from "../spec.ts";
 import { addonMounts } from "./host-path-mounts.ts";
 import { accountAccess, componentRuntime } from "./multi-host.ts";
 import { networkDaemon, nodeName } from "./network-daemonset.ts";
@@ -42,7 +42,7 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
         pod: componentRuntime(config.spec),
         container: {},
       };
-  const heap = Object.entries(largeClusterEnv("kube-proxy", nodeCountOf(config.spec)) ?? {}).map(([name, value]) => ({ name, value }));
+  const heap = Object.entries(largeClusterEnv("kube-proxy", getNodeCount(config.spec)) ?? {}).map(([name, value]) => ({ name, value }));
   return networkDaemon("kube-proxy", access.pod, {
     name: "kube-proxy",
     image: config.image("kube-proxy"),
@@ -54,11 +54,11 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
         `--service-cluster-ip-range=${rangesText(config.spec.network, "serviceSubnet")}`,
         `--cluster-cidr=${rangesText(config.spec.network, "podSubnet")}`,
         // Load balancers also check the nodes' IPv6 addresses.
-        ...(familiesOf(config.spec.network).includes("IPv6") ? ["--healthz-bind-address=[::]:10256"] : []),
+        ...(getFamilies(config.spec.network).includes("IPv6") ? ["--healthz-bind-address=[::]:10256"] : []),
         // The dashboard reads the connection counters over the cluster's private network. Hosts have no such network.
         ...(config.spec.multiHost
           ? []
-          : [`--metrics-bind-address=${familiesOf(config.spec.network).includes("IPv6") ? "[::]" : "0.0.0.0"}:10249`]),
+          : [`--metrics-bind-address=${getFamilies(config.spec.network).includes("IPv6") ? "[::]" : "0.0.0.0"}:10249`]),
       ],
       failoverFlags(config.spec, "kube-proxy"),
       config.spec.flags["kube-proxy"],

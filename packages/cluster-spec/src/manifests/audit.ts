@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import type { FlagValues } from "../flags.ts";
 import type { NodeLayout } from "../layout.ts";
-import { hostPathOf, NODE_PATHS } from "../node-paths.ts";
+import { getHostPath, NODE_PATHS } from "../node-paths.ts";
 
 const LOG_MEGABYTES = 4;
 
@@ -49,9 +49,9 @@ export function auditFlags(userFlags: FlagValues | undefined, layout: NodeLayout
 }
 
 /** Returns the host's path of an API server's audit log, including a user-configured one, or undefined if there is none. */
-export function auditLogOf(userFlags: FlagValues | undefined, layout: NodeLayout): string | undefined {
+export function getAuditLog(userFlags: FlagValues | undefined, layout: NodeLayout): string | undefined {
   const path = hasCustomAudit(userFlags) ? userFlags?.["audit-log-path"] : auditLogFile(NODE_PATHS);
-  return !path || path === "-" ? undefined : hostPathOf(layout, path);
+  return !path || path === "-" ? undefined : getHostPath(layout, path);
 }
 
 const hasCustomAudit = (userFlags: FlagValues | undefined): boolean =>

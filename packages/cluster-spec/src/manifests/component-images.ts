@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { addImage, normalizeImage } from "@flotilla/cri/images.ts";
 import { replaceFile } from "@flotilla/process";
-import { bundleOf, componentCommand, componentEnv, type Install, VERSION_TAG } from "../install.ts";
+import { componentCommand, componentEnv, getBundlePath, type Install, VERSION_TAG } from "../install.ts";
 import { KUBERNETES_DIRECTORIES } from "../node-paths.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { CONTROL_PLANE_COMPONENTS } from "./control-plane.ts";
@@ -53,7 +53,7 @@ function writeEtcdTools(dir: string, install: Install): string {
 }
 
 export const bundlesNeeded = (): string[] => [
-  ...COMPONENTS.map(bundleOf),
+  ...COMPONENTS.map(getBundlePath),
   "node-agent",
   "kubelet",
   "container-runtime",

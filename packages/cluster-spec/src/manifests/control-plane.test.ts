@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { clusterLayout } from "../layout.ts";
 import { DEFAULT_NETWORK } from "../network.ts";
 import { isWithin, NODE_PATHS } from "../node-paths.ts";
-import { type ClusterSpec, defaultNodes, nodesOf } from "../spec.ts";
+import { type ClusterSpec, defaultNodes, listNodes } from "../spec.ts";
 import { controlPlanePods } from "./control-plane.ts";
 import { staticPodManifest } from "./static-pod.ts";
 import { componentVolumes } from "./volumes.ts";
@@ -22,7 +22,7 @@ const SPEC: ClusterSpec = {
 };
 
 function argsOf(component: string, spec = SPEC, node = "cp2"): string[] {
-  const found = nodesOf(spec).find((m) => m.name === node)!;
+  const found = listNodes(spec).find((m) => m.name === node)!;
   return controlPlanePods(spec, found, clusterLayout("/s").node(node)).find((pod) => pod.component === component)!.args;
 }
 
@@ -78,7 +78,7 @@ test("the user's flags replace the cluster's", () => {
 });
 
 test("every file that a component's flags name is in one of its volumes", () => {
-  const node = nodesOf(SPEC)[0]!;
+  const node = listNodes(SPEC)[0]!;
   for (const pod of controlPlanePods(SPEC, node, NODE_PATHS)) {
     const { spec } = parse(staticPodManifest(pod, "image:1", componentVolumes(pod.component)));
     const mounts: { mountPath: string }[] = spec.containers[0].volumeMounts;
@@ -93,7 +93,7 @@ test("every file that a component's flags name is in one of its volumes", () => 
 });
 
 test("a manifest is a pod that needs no API server to run", () => {
-  const node = nodesOf(SPEC)[0]!;
+  const node = listNodes(SPEC)[0]!;
   for (const pod of controlPlanePods(SPEC, node, clusterLayout("/s").node("cp1"))) {
     const manifest = parse(staticPodManifest(pod, "image:1"));
     assert.equal(manifest.metadata.namespace, "kube-system");
@@ -105,6 +105,6 @@ test("a manifest is a pod that needs no API server to run", () => {
 });
 
 test("a $ in the state directory is escaped from variable expansion", () => {
-  const [etcd] = controlPlanePods(SPEC, nodesOf(SPEC)[0]!, clusterLayout("/$$(x)").node("cp1"));
+  const [etcd] = controlPlanePods(SPEC, listNodes(SPEC)[0]!, clusterLayout("/$$(x)").node("cp1"));
   assert.ok(etcd && staticPodManifest(etcd, "image:1").includes("--data-dir=/$$$$(x)/nodes/"));
 });

@@ -5,8 +5,8 @@ import { type ComponentName, withFlags } from "../flags.ts";
 import { largeClusterEnv } from "../install.ts";
 import type { NodeLayout } from "../layout.ts";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
-import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
-import { type ClusterSpec, controlPlanesOf, type NodeSpec, nodeAddress, nodeCountOf } from "../spec.ts";
+import { getFamilies, isIPv6Only, rangesText } from "../network.ts";
+import { type ClusterSpec, getNodeCount, listControlPlanes, type NodeSpec, nodeAddress } from "../spec.ts";
 import { nodeTracing, READS_TRACING_FILE, tracingArgs } from "../tracing.ts";
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
@@ -28,7 +28,7 @@ export function controlPlanePods(spec: ClusterSpec, node: NodeSpec, layout: Node
   const tracing = nodeTracing(spec);
   return podBuilders(spec).map((make) => {
     const base = make(spec, node, layout);
-    const pod = { ...base, env: largeClusterEnv(base.component, nodeCountOf(spec)) };
+    const pod = { ...base, env: largeClusterEnv(base.component, getNodeCount(spec)) };
     const component = pod.component as ComponentName;
     const args = withFlags([...pod.args, ...tracingArgs(spec, component, layout)], spec.flags[component]);
     if (!tracing || !READS_TRACING_FILE.includes(component)) return { ...pod, args };
@@ -54,12 +54,12 @@ export const COMPONENT_ORDER: readonly string[] = [...CONTROL_PLANE_COMPONENTS, 
  */
 function metricsAddress({ multiHost, network }: ClusterSpec): string {
   if (multiHost) return "127.0.0.1";
-  return familiesOf(network).includes("IPv6") ? "::" : "0.0.0.0";
+  return getFamilies(network).includes("IPv6") ? "::" : "0.0.0.0";
 }
 
 function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, "etcd", name);
-  const initial = controlPlanesOf(spec).map((m) => `${m.name}=https://${m.address}:2380`);
+  const initial = listControlPlanes(spec).map((m) => `${m.name}=https://${m.address}:2380`);
   return {
     component: "etcd",
     readsFiles: false,
@@ -95,7 +95,7 @@ function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod 
 function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, name);
   // The API server uses the first etcd member that responds, so the local member comes first.
-  const etcdServers = [node, ...controlPlanesOf(spec).filter((m) => m.name !== node.name)].map((m) => `https://${m.address}:2379`);
+  const etcdServers = [node, ...listControlPlanes(spec).filter((m) => m.name !== node.name)].map((m) => `https://${m.address}:2379`);
   const address = nodeAddress(spec, node);
   const probe = (path: string) => ({ host: address, port: 6443, path, scheme: "HTTPS" as const });
   return {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clusterService, hostOf, isLocal, localService, shortService } from "./hostnames.ts";
+import { clusterService, isLocal, localService, normalizeHost, shortService } from "./hostnames.ts";
 
 test("parses a host without its port, brackets and trailing dot", () => {
-  assert.deepEqual(["Web.Localhost.:7080", "[::1]:7080", "127.0.0.1", ""].map(hostOf), ["web.localhost", "::1", "127.0.0.1", ""]);
+  assert.deepEqual(["Web.Localhost.:7080", "[::1]:7080", "127.0.0.1", ""].map(normalizeHost), ["web.localhost", "::1", "127.0.0.1", ""]);
 });
 
 test("hostnames resolve to Services, their ports and their pods", () => {

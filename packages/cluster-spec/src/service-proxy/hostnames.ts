@@ -16,7 +16,7 @@ const LOCAL = ".localhost";
 const EXTERNAL_SUFFIX = ".ingress.localhost";
 
 /** Normalizes the host of a Host header or URL: lower case, without port, brackets or trailing dot. */
-export function hostOf(text = ""): string {
+export function normalizeHost(text = ""): string {
   const host = text.startsWith("[") ? text.slice(1, text.indexOf("]")) : text.replace(/:\d*$/, "");
   return host.toLowerCase().replace(/\.$/, "");
 }

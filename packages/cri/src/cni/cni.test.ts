@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
 import { addressAt, parseIp } from "@flotilla/base";
-import { candidates, gatewayOf, parseSubnet } from "./builtin/addresses.ts";
+import { candidates, getGateway, parseSubnet } from "./builtin/addresses.ts";
 import { bridgeSupports } from "./builtin/bridge.ts";
 import { release, reserve } from "./builtin/host-local.ts";
 import { portRules } from "./builtin/portmap.ts";
@@ -119,7 +119,7 @@ test("without a configuration or a plugin the network isn't ready, and reports t
 test("the candidates include each address of a subnet once, starting after the last one allocated", () => {
   const subnet = parseSubnet("10.244.3.77/29");
   assert.equal(addressAt(subnet, 0), "10.244.3.72");
-  assert.equal(gatewayOf(subnet), "10.244.3.73");
+  assert.equal(getGateway(subnet), "10.244.3.73");
   const from = (last?: string) => [...candidates(subnet, last ? parseIp(last)!.value : undefined)].map((a) => a.split(".")[3]);
   assert.deepEqual(from(), ["74", "75", "76", "77", "78"]);
   assert.deepEqual(from("10.244.3.76"), ["77", "78", "74", "75", "76"]);

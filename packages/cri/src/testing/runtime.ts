@@ -183,13 +183,13 @@ export async function runPod(runtime: TestRuntime, config: cri.PodSandboxConfig,
   };
 }
 
-export async function statusOf(runtime: TestRuntime, containerId: string): Promise<cri.ContainerStatus> {
+export async function getContainerStatus(runtime: TestRuntime, containerId: string): Promise<cri.ContainerStatus> {
   return (await runtime.call("containerStatus", { containerId, verbose: true })).status;
 }
 
-export async function exited(runtime: TestRuntime, containerId: string): Promise<cri.ContainerStatus> {
+export async function waitForExit(runtime: TestRuntime, containerId: string): Promise<cri.ContainerStatus> {
   return eventually("the container exits", async () => {
-    const status = await statusOf(runtime, containerId);
+    const status = await getContainerStatus(runtime, containerId);
     return status.state === cri.ContainerState.CONTAINER_EXITED && status;
   });
 }

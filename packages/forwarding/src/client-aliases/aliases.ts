@@ -1,7 +1,7 @@
 import {
-  familyOf,
   formatCidr,
   formatIp,
+  getIpFamily,
   type IpAddress,
   type IpFamily,
   type IpRange,
@@ -21,22 +21,22 @@ const PREFIX = { 32: { length: 4, value: 0xfn }, 128: { length: 16, value: 0x100
  * Returns a client's alias: 250.244.1.5 for 10.244.1.5, and 100:10::5 for fd00:10::5. Returns undefined for addresses without an alias,
  * such as loopback (127.0.0.1) and link-local (fe80::1) ones.
  */
-export function aliasOf(client: string): string | undefined {
+export function getAlias(client: string): string | undefined {
   const address = parseIp(client);
   if (!address || LOCAL.some((range) => rangeIncludes(range, address))) return undefined;
   return formatIp(replacePrefix(address));
 }
 
 /** Maps a CIDR to the CIDR of its aliases. */
-export function aliasRangeOf({ bits, address, prefix }: IpRange): IpRange {
+export function getAliasRange({ bits, address, prefix }: IpRange): IpRange {
   return { bits, prefix, address: replacePrefix({ bits, value: address }).value };
 }
 
 /** Whether every address in a CIDR has an alias, and none is an alias itself. */
 export function canHaveAliases(range: string): boolean {
   const parsed = parseCidr(range);
-  const aliases = mustParseCidr(ALIASES[familyOf(range)]);
-  return parsed !== undefined && parsed.prefix >= aliases.prefix && formatCidr(aliasRangeOf(parsed)) !== formatCidr(parsed);
+  const aliases = mustParseCidr(ALIASES[getIpFamily(range)]);
+  return parsed !== undefined && parsed.prefix >= aliases.prefix && formatCidr(getAliasRange(parsed)) !== formatCidr(parsed);
 }
 
 function replacePrefix({ bits, value }: IpAddress): IpAddress {

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Logger, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { aliasOf, canHaveAliases } from "./aliases.ts";
+import { canHaveAliases, getAlias } from "./aliases.ts";
 import { ClientAliases } from "./client-aliases.ts";
 
 test("an alias differs from the client IP only in its leading bits", () => {
-  assert.deepEqual(["10.244.1.5", "172.30.0.254", "fd00:10::5"].map(aliasOf), ["250.244.1.5", "252.30.0.254", "100:10::5"]);
-  assert.deepEqual(["127.0.0.1", "::1", "fe80::1", "169.254.96.1", "240.0.0.1", ""].map(aliasOf), Array(6).fill(undefined));
+  assert.deepEqual(["10.244.1.5", "172.30.0.254", "fd00:10::5"].map(getAlias), ["250.244.1.5", "252.30.0.254", "100:10::5"]);
+  assert.deepEqual(["127.0.0.1", "::1", "fe80::1", "169.254.96.1", "240.0.0.1", ""].map(getAlias), Array(6).fill(undefined));
   assert.deepEqual(["10.244.0.0/16", "fd00:10:244::/56", "240.1.0.0/16", "0.0.0.0/0"].map(canHaveAliases), [true, true, false, false]);
 });
 

@@ -1,7 +1,7 @@
-import { type Clock, familyOf, type IpRange, type Logger, mustParseCidr, parseIp, rangeIncludes } from "@flotilla/base";
+import { type Clock, getIpFamily, type IpRange, type Logger, mustParseCidr, parseIp, rangeIncludes } from "@flotilla/base";
 import type { SourceAddresses } from "../types.ts";
-import { ALIASES, aliasOf, aliasRangeOf } from "./aliases.ts";
-import { type Exceptions, tableOf } from "./table.ts";
+import { ALIASES, getAlias, getAliasRange } from "./aliases.ts";
+import { buildTableScript, type Exceptions } from "./table.ts";
 
 interface ClientAliasesDeps {
   clock: Clock;
@@ -57,7 +57,7 @@ export class ClientAliases implements SourceAddresses {
     if (this.deps.clock.monotonic() - this.writtenMs >= REFRESH_MS) void this.write();
     if (this.state === "fails") return done(undefined);
     if (this.aliases.has(client)) return done(this.aliases.get(client));
-    const alias = aliasOf(client);
+    const alias = getAlias(client);
     if (this.state === "works" && (!alias || this.inRanges(client))) {
       this.aliases.set(client, alias);
       return done(alias);
@@ -92,11 +92,11 @@ export class ClientAliases implements SourceAddresses {
     const { clock, log, nft, makeLocal } = this.deps;
     this.writtenMs = clock.monotonic();
     const clients = [...aliases].flatMap(([client, alias]) => (alias && !this.inRanges(client) ? [[alias, client] as const] : []));
-    const families = new Set([...(this.config.ranges ?? []), ...clients.map(([alias]) => alias)].map(familyOf));
+    const families = new Set([...(this.config.ranges ?? []), ...clients.map(([alias]) => alias)].map(getIpFamily));
     try {
       for (const family of families) await makeLocal(ALIASES[family]);
       const translation = { ranges: this.ranges, clients, exceptions: this.config.exceptions?.() ?? { IPv4: [], IPv6: [] } };
-      if (families.size > 0) await nft([...families].map((family) => tableOf(family, translation)).join(""));
+      if (families.size > 0) await nft([...families].map((family) => buildTableScript(family, translation)).join(""));
       this.state = "works";
     } catch (error) {
       if (this.state !== "fails")
@@ -107,11 +107,11 @@ export class ClientAliases implements SourceAddresses {
 
   /** Picks the alias of a client outside the configured CIDRs. Returns undefined in the rare case of a collision. */
   private choose(client: string, others: ReadonlyMap<string, string | undefined>): string | undefined {
-    const alias = aliasOf(client);
+    const alias = getAlias(client);
     if (this.inRanges(client) || !alias) return alias;
     const address = parseIp(alias);
     if (!address) return undefined;
-    const taken = this.ranges.some((range) => rangeIncludes(aliasRangeOf(range), address)) || [...others.values()].includes(alias);
+    const taken = this.ranges.some((range) => rangeIncludes(getAliasRange(range), address)) || [...others.values()].includes(alias);
     return taken ? undefined : alias;
   }
 

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { digestOf, type TestImage } from "./images.ts";
+import { computeDigest, type TestImage } from "./images.ts";
 
 /** The name of the hostile registry, and of another host that belongs to the attacker. */
 export const REGISTRY = "registry.example";
@@ -63,7 +63,7 @@ export const HOSTILE_REGISTRIES: readonly HostileRegistry[] = [
   {
     name: "CVE-2021-41190: a manifest that is an image and an index at once",
     misbehave: (request, response, { manifest }) =>
-      sendManifest(request, response, JSON.stringify({ ...JSON.parse(manifest), manifests: [{ digest: digestOf("x"), size: 1 }] })),
+      sendManifest(request, response, JSON.stringify({ ...JSON.parse(manifest), manifests: [{ digest: computeDigest("x"), size: 1 }] })),
     refused: /ambiguous/,
   },
   {

@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { type Header, pack } from "tar-stream";
-import { platformOf } from "../manifest.ts";
+import { getPlatform } from "../manifest.ts";
 
-export const digestOf = (data: string | Buffer): string => `sha256:${createHash("sha256").update(data).digest("hex")}`;
+export const computeDigest = (data: string | Buffer): string => `sha256:${createHash("sha256").update(data).digest("hex")}`;
 
 /** An entry of a layer's archive: a header and the file's content. A path instead of a header means an ordinary file. */
 export type TestEntry = readonly [header: string | (Partial<Header> & { name: string }), text?: string | Buffer];
 
-export async function layerOf(...entries: TestEntry[]): Promise<Buffer> {
+export async function createLayer(...entries: TestEntry[]): Promise<Buffer> {
   const archive = pack();
   const chunks: Buffer[] = [];
   archive.on("data", (chunk) => void chunks.push(chunk as Buffer));
@@ -29,17 +29,17 @@ export interface TestImage {
 }
 
 /** Creates an image from uncompressed layers, lowest first. It defaults to the host's architecture. */
-export function imageOf(
+export function createTestImage(
   layers: readonly Buffer[],
   config: object = {},
-  { architecture = platformOf(process.arch).architecture, compress = gzipSync as (data: Buffer) => Buffer } = {},
+  { architecture = getPlatform(process.arch).architecture, compress = gzipSync as (data: Buffer) => Buffer } = {},
 ): TestImage {
   const blobs = new Map<string, Buffer>();
   const put = (data: Buffer) => {
-    blobs.set(digestOf(data), data);
-    return { digest: digestOf(data), size: data.length };
+    blobs.set(computeDigest(data), data);
+    return { digest: computeDigest(data), size: data.length };
   };
-  const text = JSON.stringify({ architecture, os: "linux", config, rootfs: { type: "layers", diff_ids: layers.map(digestOf) } });
+  const text = JSON.stringify({ architecture, os: "linux", config, rootfs: { type: "layers", diff_ids: layers.map(computeDigest) } });
   const configDescriptor = put(Buffer.from(text));
   const manifest = JSON.stringify({
     schemaVersion: 2,

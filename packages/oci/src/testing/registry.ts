@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { digestOf, type TestImage } from "./images.ts";
+import { computeDigest, type TestImage } from "./images.ts";
 
 /** A registry for tests that uses plain HTTP. Its faults can be changed while it runs. */
 export interface TestRegistry {
@@ -25,7 +25,7 @@ const TOKEN = "the-token";
 /** Docker rejects a manifest without these headers. */
 function manifestHeaders(manifest: string): Record<string, string> {
   const type = /"mediaType": ?"([^"]+)"/.exec(manifest)?.[1] ?? "application/vnd.oci.image.manifest.v1+json";
-  return { "content-type": type, "docker-content-digest": digestOf(manifest) };
+  return { "content-type": type, "docker-content-digest": computeDigest(manifest) };
 }
 
 /** @param port 0 means any free port */
@@ -74,7 +74,7 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
     },
     pushText(name, manifest) {
       manifests.set(name, manifest);
-      manifests.set(`${name.replace(/:[^:]*$/, "")}:${digestOf(manifest)}`, manifest);
+      manifests.set(`${name.replace(/:[^:]*$/, "")}:${computeDigest(manifest)}`, manifest);
     },
     pushFile: (digest, path) => void blobs.set(digest, { path }),
     requests: [],

@@ -5,7 +5,7 @@ import { Code, RpcError } from "../rpc-error.ts";
 import { type CallEvents, type CallHead, noResponseError } from "./call.ts";
 import { grpcJsDial } from "./grpc-js-connection.ts";
 import { type KeepaliveOptions, keepAlive } from "./keepalive.ts";
-import { queued } from "./queued.ts";
+import { toAsyncGenerator } from "./queued.ts";
 import type { TlsOptions } from "./socket.ts";
 import { type Connection, type Dial, type OpenStream, UnsentError } from "./stream.ts";
 
@@ -106,7 +106,7 @@ export class Channel {
     request: Q,
     options: CallOptions = {},
   ): AsyncGenerator<R, void> {
-    return queued((events) => {
+    return toAsyncGenerator((events) => {
       const stream = this.start(method, options, {
         onMessage: (bytes) => events.onMessage(method.responseDeserialize(bytes)),
         onClose: events.onClose,

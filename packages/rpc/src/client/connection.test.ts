@@ -3,7 +3,7 @@ import { createServer, type Socket } from "node:net";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { FrameReader } from "../http2/frame-reader.ts";
-import { ackOf, ConnectionError, ERROR, FLAG, FRAME, frameOf, numberFrame, PREFACE } from "../http2/frames.ts";
+import { ConnectionError, ERROR, encodeAck, encodeFrame, FLAG, FRAME, numberFrame, PREFACE } from "../http2/frames.ts";
 import { encodeHeaders } from "../http2/hpack-encoder.ts";
 import { SETTING, settingsFrame } from "../http2/settings.ts";
 import { FORBIDDEN } from "../http2/testing/forbidden.ts";
@@ -82,13 +82,13 @@ test("a response is decoded identically regardless of chunking, padding and fram
   withServer(async ({ connection, send, until }) => {
     const response = Buffer.concat([
       settingsFrame([]),
-      frameOf(FRAME.headers, FLAG.padded | FLAG.priority, 1, Buffer.concat([Buffer.of(2, 0, 0, 0, 0, 7), STATUS_200, Buffer.alloc(2)])),
-      frameOf(FRAME.continuation, 0, 1, Buffer.alloc(0)),
-      frameOf(FRAME.continuation, FLAG.endHeaders, 1, encodeHeaders({ "content-type": "application/grpc" })),
-      frameOf(FRAME.data, FLAG.padded, 1, Buffer.from("\x03abc\0\0\0")),
-      frameOf(99, 0xff, 1, Buffer.from("a frame of times to come")),
-      frameOf(FRAME.data, 0, 1, Buffer.from("def")),
-      frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 1, encodeHeaders({ "grpc-status": "0" })),
+      encodeFrame(FRAME.headers, FLAG.padded | FLAG.priority, 1, Buffer.concat([Buffer.of(2, 0, 0, 0, 0, 7), STATUS_200, Buffer.alloc(2)])),
+      encodeFrame(FRAME.continuation, 0, 1, Buffer.alloc(0)),
+      encodeFrame(FRAME.continuation, FLAG.endHeaders, 1, encodeHeaders({ "content-type": "application/grpc" })),
+      encodeFrame(FRAME.data, FLAG.padded, 1, Buffer.from("\x03abc\0\0\0")),
+      encodeFrame(99, 0xff, 1, Buffer.from("a frame of times to come")),
+      encodeFrame(FRAME.data, 0, 1, Buffer.from("def")),
+      encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 1, encodeHeaders({ "grpc-status": "0" })),
     ]);
     const call = sendRequest(connection);
     for (const byte of response) {
@@ -121,8 +121,8 @@ test("the client sends WINDOW_UPDATE once half of a window is consumed", () =>
   withServer(async ({ connection, frames, send, until }) => {
     const call = sendRequest(connection);
     const FRAMES = 300;
-    send(frameOf(FRAME.headers, FLAG.endHeaders, 1, STATUS_200));
-    for (let i = 0; i < FRAMES; i++) send(frameOf(FRAME.data, 0, 1, Buffer.alloc(16_384, "x")));
+    send(encodeFrame(FRAME.headers, FLAG.endHeaders, 1, STATUS_200));
+    for (let i = 0; i < FRAMES; i++) send(encodeFrame(FRAME.data, 0, 1, Buffer.alloc(16_384, "x")));
     await until(() => call.data.length === FRAMES * 16_384);
     // The first one was sent at the start of the connection.
     await until(() => frames.filter(([type]) => type === FRAME.windowUpdate).length === 3);
@@ -138,7 +138,7 @@ test("the client sends WINDOW_UPDATE once half of a window is consumed", () =>
 
 test("requests queue at the concurrent stream limit, and a reset or canceled call closes only its own stream", () =>
   withServer(async ({ connection, frames, send, until }) => {
-    send(settingsFrame([[SETTING.maxConcurrentStreams, 1]]), frameOf(FRAME.ping, 0, 0, Buffer.from("12345678")));
+    send(settingsFrame([[SETTING.maxConcurrentStreams, 1]]), encodeFrame(FRAME.ping, 0, 0, Buffer.from("12345678")));
     await until(() => frames.some(([type]) => type === FRAME.ping));
     assert.deepEqual(frames.at(-1), [FRAME.ping, FLAG.ack, 0, Buffer.from("12345678").toString("hex")]);
     const calls = [sendRequest(connection), sendRequest(connection), sendRequest(connection)];
@@ -155,9 +155,9 @@ test("requests queue at the concurrent stream limit, and a reset or canceled cal
       [1, 3],
     );
     // In-flight frames for the canceled stream are ignored.
-    send(frameOf(FRAME.headers, FLAG.endHeaders, 3, STATUS_200), numberFrame(FRAME.windowUpdate, 3, 5), ackOf(FRAME.settings));
+    send(encodeFrame(FRAME.headers, FLAG.endHeaders, 3, STATUS_200), numberFrame(FRAME.windowUpdate, 3, 5), encodeAck(FRAME.settings));
     const next = sendRequest(connection);
-    send(frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 5, STATUS_200));
+    send(encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 5, STATUS_200));
     await until(() => next.closed.length > 0);
     assert.deepEqual([next.headers, next.closed, calls[2]!.closed], [[{ ":status": "200" }], [undefined], [undefined]]);
     assert.deepEqual(calls[1]!.closed, [undefined]);

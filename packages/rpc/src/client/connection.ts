@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { ConnectionError, ERROR, FLAG, FRAME, frameHeader, frameOf, numberFrame } from "../http2/frames.ts";
+import { ConnectionError, ERROR, encodeFrame, FLAG, FRAME, frameHeader, numberFrame } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import { Incoming } from "../http2/incoming.ts";
 import { MAX_UNSENT_BYTES, RECEIVE_WINDOW_BYTES } from "../http2/limits.ts";
@@ -8,7 +8,7 @@ import { DEFAULT_MAX_FRAME_BYTES, DEFAULT_WINDOW_BYTES, MAX_WINDOW_BYTES, SETTIN
 import { writeChunks } from "../http2/write-chunks.ts";
 import { type CallEvents, type CallHead, callOverHttp2 } from "./call.ts";
 import { CLIENT_PREFACE, INCOMING_LIMITS } from "./preface.ts";
-import { isSecure, type TlsOptions, urlOf, watchSocket } from "./socket.ts";
+import { isSecure, parseTarget, type TlsOptions, watchSocket } from "./socket.ts";
 import {
   ClientStream,
   type Connection,
@@ -71,7 +71,7 @@ export class Http2Connection implements Connection {
   private closed = false;
 
   constructor(target: string, tls: TlsOptions | undefined, events: ConnectionEvents) {
-    const url = urlOf(target);
+    const url = parseTarget(target);
     this.events = events;
     this.scheme = isSecure(url, tls) ? "https" : "http";
     this.authority = url.host || "localhost";
@@ -105,7 +105,7 @@ export class Http2Connection implements Connection {
 
   ping(onAck: () => void): void {
     this.pings.push(onAck);
-    this.send(frameOf(FRAME.ping, 0, 0, Buffer.alloc(8)));
+    this.send(encodeFrame(FRAME.ping, 0, 0, Buffer.alloc(8)));
   }
 
   /** Closes the connection and fails all streams with `cause`. */
@@ -167,7 +167,7 @@ export class Http2Connection implements Connection {
     this.nextId += 2;
     stream.windowBytes = this.streamWindowBytes;
     this.streams.set(stream.id, stream);
-    this.send(frameOf(FRAME.headers, FLAG.endHeaders, stream.id, stream.headers));
+    this.send(encodeFrame(FRAME.headers, FLAG.endHeaders, stream.id, stream.headers));
     this.pump(stream);
     if (++this.batchedStreams === STREAMS_PER_WRITE) queueMicrotask(() => this.flush());
   }

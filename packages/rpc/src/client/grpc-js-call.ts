@@ -1,5 +1,5 @@
 import type * as grpc from "@grpc/grpc-js";
-import { type GrpcJs, unchanged } from "../grpc-js/load.ts";
+import { type GrpcJs, passThrough } from "../grpc-js/load.ts";
 import { toGrpcJs } from "../grpc-js/metadata.ts";
 import { FRAME_HEADER_BYTES } from "../message-frames.ts";
 import { Code, RpcError } from "../rpc-error.ts";
@@ -44,7 +44,7 @@ export class GrpcJsCall implements OpenStream {
       // grpc-js overwrites user-agent, so the caller's value travels in the header that gRPC-Web uses for the same reason.
       const { "user-agent": userAgent, ...others } = this.head.metadata;
       const metadata = userAgent === undefined ? others : { ...others, "x-user-agent": userAgent };
-      this.listenTo(client.makeBidiStreamRequest(this.head.path, unchanged, unchanged, toGrpcJs(library, metadata)));
+      this.listenTo(client.makeBidiStreamRequest(this.head.path, passThrough, passThrough, toGrpcJs(library, metadata)));
     } catch (cause) {
       queueMicrotask(() => this.end(new RpcError(Code.INTERNAL, `invalid call: ${(cause as Error).message}`, {}, { cause })));
     }

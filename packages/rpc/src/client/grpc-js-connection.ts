@@ -7,7 +7,7 @@ import { Code, RpcError } from "../rpc-error.ts";
 import { shortPath } from "../unix-path.ts";
 import { type CallEvents, type CallHead, MAX_RESPONSE_BYTES } from "./call.ts";
 import { GrpcJsCall } from "./grpc-js-call.ts";
-import { hostOf, isSecure, portOf, startTls, type TlsOptions, urlOf } from "./socket.ts";
+import { getHost, getPort, isSecure, parseTarget, startTls, type TlsOptions } from "./socket.ts";
 import { type Connection, type ConnectionEvents, type Dial, type OpenStream, UnsentError } from "./stream.ts";
 
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
@@ -171,8 +171,8 @@ function targetOf(url: URL): Target {
     const { path, release } = shortPath(full);
     return { name: `unix:${path}`, restorePath: (message) => message.replace(path, full), release };
   }
-  const family = isIP(hostOf(url));
-  const name = `${family === 0 ? "dns" : `ipv${family}`}:${url.hostname}:${portOf(url)}`;
+  const family = isIP(getHost(url));
+  const name = `${family === 0 ? "dns" : `ipv${family}`}:${url.hostname}:${getPort(url)}`;
   return { name, restorePath: (message) => message, release() {} };
 }
 
@@ -207,4 +207,4 @@ function credentialsOf(library: GrpcJs, secure: boolean, adopt: (socket: Socket)
 export const grpcJsDial =
   (maxResponseBytes = MAX_RESPONSE_BYTES): Dial =>
   (target, tls, events) =>
-    new GrpcJsConnection(urlOf(target), tls, events, maxResponseBytes);
+    new GrpcJsConnection(parseTarget(target), tls, events, maxResponseBytes);

@@ -13,7 +13,7 @@ export interface QueueEvents<R> {
  * Adapts a stream to an async generator. Breaking out of the loop cancels the stream.
  * @throws RpcError if the stream fails
  */
-export async function* queued<R>(
+export async function* toAsyncGenerator<R>(
   start: (events: QueueEvents<R>) => Pick<OpenStream, "cancel" | "pause" | "resume">,
 ): AsyncGenerator<R, void> {
   let waiting: R[] = [];

@@ -27,7 +27,7 @@ export const isSecure = ({ protocol }: URL, tls: TlsOptions | undefined): boolea
   protocol === "https:" || (protocol === "unix:" && tls !== undefined);
 
 /** Parses a target. The path of a unix socket is taken literally, as servers take it, so it may contain "%", "#" and "?". */
-export function urlOf(target: string): URL {
+export function parseTarget(target: string): URL {
   const path = /^unix:(?:\/\/)?(\/.*)$/s.exec(target)?.[1];
   return new URL(path === undefined ? target : `unix://${path.split("/").map(encodeURIComponent).join("/")}`);
 }
@@ -51,15 +51,15 @@ function contextOf({ ca, cert, key, minVersion }: TlsOptions): SecureContext {
 }
 
 /** Returns the URL's host, without the brackets of an IPv6 address. */
-export const hostOf = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "");
+export const getHost = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "");
 
-export const portOf = (url: URL): number => Number(url.port || (url.protocol === "https:" ? 443 : 80));
+export const getPort = (url: URL): number => Number(url.port || (url.protocol === "https:" ? 443 : 80));
 
 /** Connects a socket to the URL for HTTP/2. The options in `plain` apply only to connections without TLS. */
 function openSocket(url: URL, tls: TlsOptions | undefined, plain: Partial<TcpNetConnectOpts> = {}): Socket {
   const connect = (address: { path: string } | { host: string; port: number }): Socket =>
     isSecure(url, tls) ? connectTls({ ...tlsOptionsOf(url, tls), ...address }) : connectNet({ ...plain, ...address } as TcpNetConnectOpts);
-  if (url.protocol !== "unix:") return connect({ host: hostOf(url), port: portOf(url) });
+  if (url.protocol !== "unix:") return connect({ host: getHost(url), port: getPort(url) });
   const full = decodeURIComponent(url.pathname);
   const { path, release } = shortPath(full);
   const socket = connect({ path }).once("connect", release).once("close", release);
@@ -69,7 +69,7 @@ function openSocket(url: URL, tls: TlsOptions | undefined, plain: Partial<TcpNet
 }
 
 function tlsOptionsOf(url: URL, tls: TlsOptions = {}): ConnectionOptions {
-  const host = hostOf(url);
+  const host = getHost(url);
   // RFC 6066 allows only host names here. The certificate is still checked against an IP address.
   const servername = tls.servername ?? (isIP(host) ? "" : host);
   return { ...tls, secureContext: contextOf(tls), ALPNProtocols: ["h2"], servername };
@@ -77,7 +77,7 @@ function tlsOptionsOf(url: URL, tls: TlsOptions = {}): ConnectionOptions {
 
 /** Starts the TLS handshake on a socket that is connected to the URL. */
 export const startTls = (socket: Socket, url: URL, tls: TlsOptions | undefined): Socket =>
-  connectTls({ ...tlsOptionsOf(url, tls), socket, host: hostOf(url) || undefined });
+  connectTls({ ...tlsOptionsOf(url, tls), socket, host: getHost(url) || undefined });
 
 /** Connects a socket and calls `onData` with received data. `onData` must not retain the bytes, because the buffer is reused. */
 export function watchSocket(url: URL, tls: TlsOptions | undefined, onData: (chunk: Buffer) => void): Socket {

@@ -8,4 +8,4 @@ let loading: Promise<GrpcJs> | undefined;
 export const loadGrpcJs = (): Promise<GrpcJs> => (loading ??= import("@grpc/grpc-js"));
 
 /** The serializer and deserializer of every method: messages are encoded and decoded above the transport. */
-export const unchanged = (message: Buffer): Buffer => message;
+export const passThrough = (message: Buffer): Buffer => message;

@@ -66,7 +66,7 @@ export function frameHeader(type: number, flags: number, stream: number, length:
   return out;
 }
 
-export function frameOf(type: number, flags: number, stream: number, payload: Uint8Array): Buffer {
+export function encodeFrame(type: number, flags: number, stream: number, payload: Uint8Array): Buffer {
   const out = Buffer.allocUnsafe(HEADER_BYTES + payload.length);
   writeFrameHeader(out, 0, payload.length, type, flags, stream);
   out.set(payload, HEADER_BYTES);
@@ -82,4 +82,4 @@ export function numberFrame(type: number, stream: number, ...values: number[]): 
 }
 
 /** Returns the ACK for a SETTINGS or PING frame. */
-export const ackOf = (type: number, payload: Uint8Array = Buffer.alloc(0)): Buffer => frameOf(type, FLAG.ack, 0, payload);
+export const encodeAck = (type: number, payload: Uint8Array = Buffer.alloc(0)): Buffer => encodeFrame(type, FLAG.ack, 0, payload);

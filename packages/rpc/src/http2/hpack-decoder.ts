@@ -1,4 +1,4 @@
-import { HpackReader, malformed } from "./hpack-reader.ts";
+import { HpackReader, throwMalformed } from "./hpack-reader.ts";
 import { type Entry, FIRST_DYNAMIC, STATIC_TABLE } from "./static-table.ts";
 
 /** Header names are in lower case. The values of a repeated header are joined by commas. */
@@ -70,7 +70,7 @@ export class HpackDecoder {
       let entry: Entry;
       if (first & 0x80) entry = this.entry(reader.integer(7));
       else if ((first & 0xe0) === 0x20) {
-        if (bytes > 0) malformed("a table's size in the middle of a block");
+        if (bytes > 0) throwMalformed("a table's size in the middle of a block");
         this.resize(reader.integer(5));
         pure = false;
         continue;
@@ -84,8 +84,8 @@ export class HpackDecoder {
       }
       const [name, value] = entry;
       bytes += sizeOf(entry);
-      if (bytes > this.limits.maxHeadersBytes) malformed("the headers are too large");
-      if (--left < 0) malformed("too many headers");
+      if (bytes > this.limits.maxHeadersBytes) throwMalformed("the headers are too large");
+      if (--left < 0) throwMalformed("too many headers");
       const before = headers[name];
       headers[name] = before === undefined ? value : `${before}, ${value}`;
     }
@@ -94,7 +94,7 @@ export class HpackDecoder {
 
   private entry(index: number): Entry {
     const entry = index < FIRST_DYNAMIC ? STATIC_TABLE[index - 1] : this.table[this.table.length - 1 - (index - FIRST_DYNAMIC)];
-    return entry ?? malformed(`no header has the index ${index}`);
+    return entry ?? throwMalformed(`no header has the index ${index}`);
   }
 
   private literal(prefixBits: number): Entry {
@@ -110,7 +110,7 @@ export class HpackDecoder {
   }
 
   private resize(maxBytes: number): void {
-    if (maxBytes > this.limits.maxTableBytes) malformed("the table may not be that large");
+    if (maxBytes > this.limits.maxTableBytes) throwMalformed("the table may not be that large");
     this.maxTableBytes = maxBytes;
     this.evict();
   }

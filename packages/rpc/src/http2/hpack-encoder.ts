@@ -6,7 +6,7 @@ const PREFIX_BITS = { [LITERAL.indexed]: 6, [LITERAL.plain]: 4 } as const;
 const INDEXED = 0x80;
 
 /** Encodes a header that is in the table (§6.1). */
-export const indexed = (index: number): Buffer => Buffer.from(integer(INDEXED, 7, index));
+export const encodeIndexed = (index: number): Buffer => Buffer.from(integer(INDEXED, 7, index));
 
 /** Encodes a header with its value (§6.2). `name` is either the name itself or the index of a table entry with this name. */
 export function literal(kind: (typeof LITERAL)[keyof typeof LITERAL], name: string | number, value: string): Buffer {

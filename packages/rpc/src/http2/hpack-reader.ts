@@ -6,7 +6,7 @@ const MAX_INTEGER = 0xffffffff;
 const MAX_INTEGER_BYTES = 5;
 
 /** @throws ConnectionError always */
-export function malformed(what: string): never {
+export function throwMalformed(what: string): never {
   throw new ConnectionError(ERROR.compression, `HPACK: ${what}`);
 }
 
@@ -43,7 +43,7 @@ export class HpackReader {
       if (value > MAX_INTEGER) break;
       if (byte < 128) return value;
     }
-    return malformed("an integer is too large");
+    return throwMalformed("an integer is too large");
   }
 
   /**
@@ -55,13 +55,13 @@ export class HpackReader {
     const length = this.integer(7);
     const from = this.at;
     const to = from + length;
-    if (to > this.block.length) malformed("truncated string");
+    if (to > this.block.length) throwMalformed("truncated string");
     this.at = to;
     if (!huffman) return this.block.toString("latin1", from, to);
-    return decodeHuffman(this.block, from, to) ?? malformed("a string is not valid Huffman code");
+    return decodeHuffman(this.block, from, to) ?? throwMalformed("a string is not valid Huffman code");
   }
 
   private byte(): number {
-    return this.block[this.at++] ?? malformed("truncated header block");
+    return this.block[this.at++] ?? throwMalformed("truncated header block");
   }
 }

@@ -5,9 +5,9 @@ import { test } from "node:test";
 import { until } from "@flotilla/testing";
 import fc from "fast-check";
 import { FrameReader } from "./frame-reader.ts";
-import { FLAG, FRAME, frameOf, PREFACE } from "./frames.ts";
+import { encodeFrame, FLAG, FRAME, PREFACE } from "./frames.ts";
 import { HpackDecoder } from "./hpack-decoder.ts";
-import { encodeHeaders, indexed, LITERAL, literal, tableSize } from "./hpack-encoder.ts";
+import { encodeHeaders, encodeIndexed, LITERAL, literal, tableSize } from "./hpack-encoder.ts";
 import { headersPart } from "./payloads.ts";
 import { settingsFrame } from "./settings.ts";
 import { FIRST_DYNAMIC, STATIC_TABLE } from "./static-table.ts";
@@ -46,7 +46,7 @@ test("C.4: three requests are decoded, of which each refers to headers of earlie
 
 test("a repeated block is decoded with the table's present contents", () => {
   const add = (value: string) => literal(LITERAL.indexed, "x", value);
-  const newest = indexed(FIRST_DYNAMIC);
+  const newest = encodeIndexed(FIRST_DYNAMIC);
   assert.deepEqual(
     decode([add("1"), newest, newest, add("2"), newest, newest]),
     ["1", "1", "1", "2", "2", "2"].map((x) => ({ x })),
@@ -62,7 +62,7 @@ test("a repeated block is decoded with the table's present contents", () => {
 
 test("the table drops its oldest entries for new ones, and never exceeds its limit", () => {
   const long = (name: string) => literal(LITERAL.indexed, name, "v".repeat(1900));
-  const at = (i: number) => indexed(FIRST_DYNAMIC + i);
+  const at = (i: number) => encodeIndexed(FIRST_DYNAMIC + i);
   assert.deepEqual(Object.keys(decode([long("a"), long("b"), Buffer.concat([at(0), at(1)])])[2]!), ["b", "a"]);
   assert.throws(() => decode([long("a"), long("b"), long("c"), at(2)]), compression);
   // An entry that is larger than the whole table empties it (§4.4).
@@ -98,7 +98,7 @@ for (const [what, block] of MALFORMED) {
 }
 
 test("rejects an HPACK bomb", () => {
-  const bomb = Buffer.concat([literal(LITERAL.indexed, "x", "v".repeat(4000)), Buffer.alloc(1000, indexed(FIRST_DYNAMIC))]);
+  const bomb = Buffer.concat([literal(LITERAL.indexed, "x", "v".repeat(4000)), Buffer.alloc(1000, encodeIndexed(FIRST_DYNAMIC))]);
   assert.throws(() => decode([bomb]), { ...compression, message: /too large/ });
 });
 
@@ -175,7 +175,7 @@ test("Node's decoder understands our encoder's output", async () => {
   const value = "v".repeat(300);
   const block = encodeHeaders({ ":method": "POST", ":scheme": "http", ":path": "/p", ":authority": "a", "x-long": value });
   const socket = connectTcp(port, "127.0.0.1");
-  socket.write(Buffer.concat([Buffer.from(PREFACE), settingsFrame([]), frameOf(FRAME.headers, FLAG.endHeaders, 1, block)]));
+  socket.write(Buffer.concat([Buffer.from(PREFACE), settingsFrame([]), encodeFrame(FRAME.headers, FLAG.endHeaders, 1, block)]));
   const headers = await got;
   assert.deepEqual([headers[":path"], headers["x-long"]], ["/p", value]);
   socket.destroy();

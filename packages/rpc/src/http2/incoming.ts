@@ -1,8 +1,8 @@
 import { FrameReader } from "./frame-reader.ts";
-import { ackOf, ConnectionError, ERROR, FLAG, FRAME } from "./frames.ts";
+import { ConnectionError, ERROR, encodeAck, FLAG, FRAME } from "./frames.ts";
 import { HeaderBlocks } from "./header-blocks.ts";
 import { type DecoderLimits, type Headers, HpackDecoder } from "./hpack-decoder.ts";
-import { checkPing, readGoaway, readIncrement, readReset, unpadded } from "./payloads.ts";
+import { checkPing, readGoaway, readIncrement, readReset, stripPadding } from "./payloads.ts";
 import { readSettings, type Setting } from "./settings.ts";
 
 export interface IncomingLimits extends DecoderLimits {
@@ -72,7 +72,7 @@ export class Incoming {
     this.blocks.check(type, stream);
     switch (type) {
       case FRAME.data:
-        return this.handler.data(clientStreamId(stream), flags, unpadded(flags, payload), payload.length);
+        return this.handler.data(clientStreamId(stream), flags, stripPadding(flags, payload), payload.length);
       case FRAME.headers:
         return this.blocks.begin(flags, clientStreamId(stream), payload);
       case FRAME.continuation:
@@ -83,7 +83,7 @@ export class Incoming {
         return this.settings(flags, readSettings(stream, payload));
       case FRAME.ping:
         checkPing(stream, payload);
-        return flags & FLAG.ack ? this.handler.pong() : this.handler.sendAck(ackOf(FRAME.ping, payload));
+        return flags & FLAG.ack ? this.handler.pong() : this.handler.sendAck(encodeAck(FRAME.ping, payload));
       case FRAME.windowUpdate:
         return this.handler.windowUpdate(stream, readIncrement(payload));
       case FRAME.goaway:
@@ -102,7 +102,7 @@ export class Incoming {
   private settings(flags: number, settings: readonly Setting[]): void {
     if (flags & FLAG.ack) return;
     this.handler.settings(settings);
-    this.handler.sendAck(ackOf(FRAME.settings));
+    this.handler.sendAck(encodeAck(FRAME.settings));
   }
 }
 

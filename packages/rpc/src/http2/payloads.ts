@@ -6,7 +6,7 @@ import { ConnectionError, ERROR, FLAG } from "./frames.ts";
  * Returns the payload without its padding (§6.1).
  * @throws ConnectionError
  */
-export function unpadded(flags: number, payload: Buffer): Buffer {
+export function stripPadding(flags: number, payload: Buffer): Buffer {
   if (!(flags & FLAG.padded)) return payload;
   const end = payload.length - (payload[0] ?? 0);
   // The first byte of the payload is the length of the padding.
@@ -21,7 +21,7 @@ const PRIORITY_BYTES = 5;
  * @throws ConnectionError
  */
 export function headersPart(flags: number, payload: Buffer): Buffer {
-  const part = unpadded(flags, payload);
+  const part = stripPadding(flags, payload);
   if (!(flags & FLAG.priority)) return part;
   if (part.length < PRIORITY_BYTES) throw new ConnectionError(ERROR.frameSize, "HEADERS");
   return part.subarray(PRIORITY_BYTES);

@@ -1,4 +1,4 @@
-import { ConnectionError, ERROR, FRAME, frameOf } from "./frames.ts";
+import { ConnectionError, ERROR, encodeFrame, FRAME } from "./frames.ts";
 
 /** The ids of the settings (RFC 9113, §6.5.2). */
 export const SETTING = { headerTableSize: 1, enablePush: 2, maxConcurrentStreams: 3, initialWindowSize: 4, maxFrameSize: 5 } as const;
@@ -17,7 +17,7 @@ export function settingsFrame(settings: readonly Setting[]): Buffer {
   const payload = Buffer.allocUnsafe(settings.length * SETTING_BYTES);
   let at = 0;
   for (const [id, value] of settings) at = payload.writeUInt32BE(value, payload.writeUInt16BE(id, at));
-  return frameOf(FRAME.settings, 0, 0, payload);
+  return encodeFrame(FRAME.settings, 0, 0, payload);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { ConnectionError, ERROR, FLAG, FRAME, frameOf, numberFrame } from "../http2/frames.ts";
+import { ConnectionError, ERROR, encodeFrame, FLAG, FRAME, numberFrame } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import { Incoming } from "../http2/incoming.ts";
 import { MAX_STREAMS, MAX_UNSENT_BYTES, RECEIVE_WINDOW_BYTES } from "../http2/limits.ts";
@@ -151,7 +151,7 @@ export class Connection {
   checkKeepalive(): void {
     if (this.closed) return;
     this.idleChecks++;
-    if (this.idleChecks === 2) this.push(frameOf(FRAME.ping, 0, 0, Buffer.alloc(8)));
+    if (this.idleChecks === 2) this.push(encodeFrame(FRAME.ping, 0, 0, Buffer.alloc(8)));
     if (this.idleChecks > 2) this.socket.destroy();
   }
 

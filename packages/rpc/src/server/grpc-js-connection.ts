@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import type * as grpc from "@grpc/grpc-js";
-import { type GrpcJs, unchanged } from "../grpc-js/load.ts";
+import { type GrpcJs, passThrough } from "../grpc-js/load.ts";
 import { fromGrpcJs, toGrpcJs } from "../grpc-js/metadata.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import { MAX_STREAMS } from "../http2/limits.ts";
@@ -45,7 +45,7 @@ export class GrpcJsServerConnection implements Session {
       call.openWindow();
     };
     // All four kinds of methods are the same on the wire, and the router checks the number of requests.
-    for (const path of router.stats.keys()) this.server.register(path, handle, unchanged, unchanged, "bidi");
+    for (const path of router.stats.keys()) this.server.register(path, handle, passThrough, passThrough, "bidi");
     // The listener has already done the TLS handshake.
     this.server.createConnectionInjector(library.ServerCredentials.createInsecure()).injectConnection(socket);
   }

@@ -3,8 +3,8 @@ import { connect as connectTcp, type Socket } from "node:net";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { FrameReader } from "../http2/frame-reader.ts";
-import { ERROR, FLAG, FRAME, frameOf, numberFrame, PREFACE } from "../http2/frames.ts";
-import { encodeHeaders, indexed, LITERAL, literal } from "../http2/hpack-encoder.ts";
+import { ERROR, encodeFrame, FLAG, FRAME, numberFrame, PREFACE } from "../http2/frames.ts";
+import { encodeHeaders, encodeIndexed, LITERAL, literal } from "../http2/hpack-encoder.ts";
 import { settingsFrame } from "../http2/settings.ts";
 import { FIRST_DYNAMIC } from "../http2/static-table.ts";
 import { FORBIDDEN } from "../http2/testing/forbidden.ts";
@@ -13,8 +13,9 @@ import { Listener } from "./listener.ts";
 import { Router } from "./router.ts";
 
 const ECHO = encodeHeaders({ ":method": "POST", ":scheme": "http", ":path": "/t/echo" });
-const headers = (stream: number, block = ECHO, flags: number = FLAG.endHeaders) => frameOf(FRAME.headers, flags, stream, block);
-const data = (stream: number, text: string, flags: number = FLAG.endStream) => frameOf(FRAME.data, flags, stream, frame(Buffer.from(text)));
+const headers = (stream: number, block = ECHO, flags: number = FLAG.endHeaders) => encodeFrame(FRAME.headers, flags, stream, block);
+const data = (stream: number, text: string, flags: number = FLAG.endStream) =>
+  encodeFrame(FRAME.data, flags, stream, frame(Buffer.from(text)));
 
 /** A client that can send any bytes and records the server's frames. */
 interface Client {
@@ -125,7 +126,7 @@ test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
     // The headers are sent in full once and then by their table index, so that as many calls as possible fit into few bytes.
     const path = literal(LITERAL.indexed, ":path", "/t/wait");
     const call = (id: number) => [
-      headers(id, id === 1 ? path : indexed(FIRST_DYNAMIC)),
+      headers(id, id === 1 ? path : encodeIndexed(FIRST_DYNAMIC)),
       data(id, "x"),
       numberFrame(FRAME.reset, id, ERROR.cancel),
     ];

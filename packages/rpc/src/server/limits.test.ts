@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ApiService } from "../gen/flotilla/api/v1/api.ts";
 import { FrameReader } from "../http2/frame-reader.ts";
-import { ERROR, FLAG, FRAME, frameOf, numberFrame, PREFACE } from "../http2/frames.ts";
+import { ERROR, encodeFrame, FLAG, FRAME, numberFrame, PREFACE } from "../http2/frames.ts";
 import { encodeHeaders } from "../http2/hpack-encoder.ts";
 import { MAX_STREAMS } from "../http2/limits.ts";
 import { SETTING, settingsFrame } from "../http2/settings.ts";
@@ -15,16 +15,16 @@ import { Code, RpcError } from "../rpc-error.ts";
 import { Connection } from "./connection.ts";
 import { type Authenticate, MAX_UNAUTHENTICATED_BYTES } from "./request-reader.ts";
 import { Router } from "./router.ts";
-import { bind, routerOf } from "./server.ts";
+import { bind, createRouter } from "./server.ts";
 import { MAX_UPLOADS, MAX_WAITING_UPLOADS } from "./upload-slots.ts";
 
 const PATH = "/t/call";
 const LARGE_BYTES = 1 << 20;
-const PING = frameOf(FRAME.ping, 0, 0, Buffer.alloc(8));
+const PING = encodeFrame(FRAME.ping, 0, 0, Buffer.alloc(8));
 
 const open = (id: number, path = PATH, user = "jane") =>
-  frameOf(FRAME.headers, FLAG.endHeaders, id, encodeHeaders({ ":path": path, user }));
-const data = (id: number, bytes: Buffer) => frameOf(FRAME.data, 0, id, bytes);
+  encodeFrame(FRAME.headers, FLAG.endHeaders, id, encodeHeaders({ ":path": path, user }));
+const data = (id: number, bytes: Buffer) => encodeFrame(FRAME.data, 0, id, bytes);
 const message = (id: number) => data(id, frame(Buffer.alloc(0)));
 const ids = (count: number) => Array.from({ length: count }, (_, i) => 2 * i + 1);
 
@@ -123,7 +123,7 @@ test("a server without authentication bounds unfinished messages too", async () 
 test("streams beyond the advertised limit are refused, so that the client can retry them", async () => {
   const { send, receivedFrames, streamsWith } = connect(echoRouter());
   const first = open(1);
-  await send(ids(MAX_STREAMS + 1).map((id) => frameOf(FRAME.headers, FLAG.endHeaders, id, first.subarray(9))));
+  await send(ids(MAX_STREAMS + 1).map((id) => encodeFrame(FRAME.headers, FLAG.endHeaders, id, first.subarray(9))));
   assert.ok(receivedFrames[0]!.payload.includes(settingsFrame([[SETTING.maxConcurrentStreams, MAX_STREAMS]]).subarray(9)));
   assert.deepEqual([streamsWith(FRAME.reset), receivedFrames.at(-1)!.payload.readUInt32BE()], [[2 * MAX_STREAMS + 1], ERROR.refused]);
 });
@@ -136,10 +136,10 @@ test("handlers of canceled calls count against the limit until they return (rapi
     await promise;
     return { object: Buffer.alloc(0), warnings: [] };
   };
-  const { send } = connect(routerOf([bind(ApiService, { get })]));
+  const { send } = connect(createRouter([bind(ApiService, { get })]));
   const block = open(1, ApiService.get.path).subarray(9);
   const cancelled = (id: number) => [
-    frameOf(FRAME.headers, FLAG.endHeaders, id, block),
+    encodeFrame(FRAME.headers, FLAG.endHeaders, id, block),
     message(id),
     numberFrame(FRAME.reset, id, ERROR.cancel),
   ];
@@ -153,7 +153,7 @@ test("handlers of canceled calls count against the limit until they return (rapi
 
 test("further requests on the stream of a watch start no further watches", async () => {
   let started = 0;
-  const { send } = connect(routerOf([bind(ApiService, { watch: () => void started++ })]));
+  const { send } = connect(createRouter([bind(ApiService, { watch: () => void started++ })]));
   await send([open(1, ApiService.watch.path), message(1), message(1), message(1)]);
   assert.equal(started, 1);
 });
@@ -188,10 +188,10 @@ test("a flood of SETTINGS and WINDOW_UPDATE frames visits the waiting streams on
 
 test("a header block of many empty CONTINUATION frames or many tiny headers closes the connection", async () => {
   const continued = [
-    frameOf(FRAME.headers, 0, 1, Buffer.alloc(0)),
-    ...Array(1100).fill(frameOf(FRAME.continuation, 0, 1, Buffer.alloc(0))),
+    encodeFrame(FRAME.headers, 0, 1, Buffer.alloc(0)),
+    ...Array(1100).fill(encodeFrame(FRAME.continuation, 0, 1, Buffer.alloc(0))),
   ];
-  const repeated = [frameOf(FRAME.headers, FLAG.endHeaders, 1, Buffer.alloc(200, 0x82))];
+  const repeated = [encodeFrame(FRAME.headers, FLAG.endHeaders, 1, Buffer.alloc(200, 0x82))];
   for (const frames of [continued, repeated]) {
     const { send, connection } = connect(echoRouter());
     await send(frames);

@@ -1,15 +1,15 @@
-import { indexed, LITERAL, literal, tableSize } from "../http2/hpack-encoder.ts";
+import { encodeIndexed, LITERAL, literal, tableSize } from "../http2/hpack-encoder.ts";
 import { FIRST_DYNAMIC, STATIC_TABLE } from "../http2/static-table.ts";
 import type { CallStatus } from "./call-stream.ts";
 
-const STATUS_200 = indexed(1 + STATIC_TABLE.findIndex(([name, value]) => name === ":status" && value === "200"));
+const STATUS_200 = encodeIndexed(1 + STATIC_TABLE.findIndex(([name, value]) => name === ":status" && value === "200"));
 const CONTENT_TYPE = 1 + STATIC_TABLE.findIndex(([name]) => name === "content-type");
 /**
  * The opening headers once the client's table contains both entries. The content type was added first, so the newer status
  * precedes it.
  */
-const STEADY_OPENING = Buffer.concat([STATUS_200, indexed(FIRST_DYNAMIC + 1)]);
-const STEADY_OK = indexed(FIRST_DYNAMIC);
+const STEADY_OPENING = Buffer.concat([STATUS_200, encodeIndexed(FIRST_DYNAMIC + 1)]);
+const STEADY_OK = encodeIndexed(FIRST_DYNAMIC);
 
 /**
  * Encodes the few header blocks that a gRPC server sends. Two headers come with every call. They are added to the client's table
@@ -54,7 +54,7 @@ export class ResponseHeaders {
   private field(key: "type" | "status", name: string | number, value: string): Buffer {
     if (!this.mayIndex) return literal(LITERAL.plain, name, value);
     const at = this.indexed.indexOf(key);
-    if (at >= 0) return indexed(FIRST_DYNAMIC + at);
+    if (at >= 0) return encodeIndexed(FIRST_DYNAMIC + at);
     this.indexed.unshift(key);
     return literal(LITERAL.indexed, name, value);
   }

@@ -41,7 +41,7 @@ export interface RunningServer {
 }
 
 /** Returns a router with these services. Connections of any kind can pass their calls to it. */
-export function routerOf(
+export function createRouter(
   services: readonly ServiceBinding[],
   { maxRequestBytes = MAX_REQUEST_BYTES, authenticate }: Pick<ServerOptions, "maxRequestBytes" | "authenticate"> = {},
 ): Router {
@@ -59,7 +59,7 @@ export async function startServer({
   transport = "grpc-js",
   ...limits
 }: ServerOptions): Promise<RunningServer> {
-  const listener = new Listener(routerOf(services, limits), undefined, tls, { transport, keepalive });
+  const listener = new Listener(createRouter(services, limits), undefined, tls, { transport, keepalive });
   const path = /^unix:(?:\/\/)?(.*)$/.exec(address)?.[1];
   const colon = address.lastIndexOf(":");
   const listening =

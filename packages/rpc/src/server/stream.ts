@@ -1,4 +1,4 @@
-import { ERROR, FLAG, FRAME, frameHeader, frameOf, HEADER_BYTES, writeFrameHeader } from "../http2/frames.ts";
+import { ERROR, encodeFrame, FLAG, FRAME, frameHeader, HEADER_BYTES, writeFrameHeader } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import type { Receiver } from "../http2/payloads.ts";
 import type { CallStatus, CallStream } from "./call-stream.ts";
@@ -73,7 +73,7 @@ export class Stream implements CallStream, Receiver {
     if (this.closed || this.opened) return;
     this.opened = true;
     const { connection, id } = this;
-    connection.push(frameOf(FRAME.headers, FLAG.endHeaders, id, connection.responses.opening()));
+    connection.push(encodeFrame(FRAME.headers, FLAG.endHeaders, id, connection.responses.opening()));
   }
 
   write(data: Buffer): void {
@@ -129,7 +129,7 @@ export class Stream implements CallStream, Receiver {
     this.opened = true;
     this.ended = true;
     const { connection, id } = this;
-    connection.push(frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, id, connection.responses.trailersOnly(status)));
+    connection.push(encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, id, connection.responses.trailersOnly(status)));
     this.finish();
   }
 
@@ -141,7 +141,7 @@ export class Stream implements CallStream, Receiver {
       if (first.length > 0 && allowed <= 0) return connection.blocked(this);
       const length = Math.min(first.length, allowed);
       const chunk = length === first.length ? first : first.subarray(0, length);
-      if (length <= MAX_COPIED_BYTES) connection.push(frameOf(FRAME.data, 0, this.id, chunk));
+      if (length <= MAX_COPIED_BYTES) connection.push(encodeFrame(FRAME.data, 0, this.id, chunk));
       else {
         connection.push(frameHeader(FRAME.data, 0, this.id, length));
         connection.push(chunk);
@@ -155,7 +155,7 @@ export class Stream implements CallStream, Receiver {
     if (!this.ended) return;
     const { status } = this;
     const trailers = status ? connection.responses.failed(status) : connection.responses.ok();
-    connection.push(frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, this.id, trailers));
+    connection.push(encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, this.id, trailers));
     this.finish();
   }
 

@@ -14,7 +14,7 @@ export const supportsStatus = (protocol: string): boolean => /^v[45]\./.test(pro
 export const supportsResize = (protocol: string): boolean => /^v[345]\./.test(protocol);
 
 /** Returns the last message of the error stream. Old clients get an empty one if the command has succeeded. */
-export function outcomeOf(protocol: string, status: { status?: string; message?: string }): Buffer {
+export function encodeOutcome(protocol: string, status: { status?: string; message?: string }): Buffer {
   if (supportsStatus(protocol)) return Buffer.from(JSON.stringify(status));
   return Buffer.from(status.status === "Success" ? "" : (status.message ?? "failed"));
 }

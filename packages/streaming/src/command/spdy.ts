@@ -5,7 +5,7 @@ import { SpdyConnection } from "../spdy/connection.ts";
 import { negotiateProtocol, switchToSpdy } from "../spdy/handshake.ts";
 import type { SpdyStream } from "../spdy/stream.ts";
 import { type CommandClient, type CommandStatus, parseSize, type TerminalSize } from "./client.ts";
-import { COMMAND_PROTOCOLS, outcomeOf, supportsResize } from "./protocols.ts";
+import { COMMAND_PROTOCOLS, encodeOutcome, supportsResize } from "./protocols.ts";
 
 /** The time a client has to open its streams after the upgrade, as upstream. */
 const STREAM_CREATION_TIMEOUT_MS = 30_000;
@@ -77,7 +77,7 @@ class SpdyCommand implements CommandClient {
   }
 
   finish(status: CommandStatus): void {
-    this.streams.get("error")?.write(outcomeOf(this.protocol, status));
+    this.streams.get("error")?.write(encodeOutcome(this.protocol, status));
     for (const stream of this.streams.values()) stream.end();
   }
 

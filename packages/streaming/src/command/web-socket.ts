@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type Channels, CLOSE, channelServer } from "../web-socket/channels.ts";
 import { type CommandClient, type CommandStatus, parseSize, type TerminalSize } from "./client.ts";
-import { COMMAND_PROTOCOLS, outcomeOf } from "./protocols.ts";
+import { COMMAND_PROTOCOLS, encodeOutcome } from "./protocols.ts";
 
 const [STDIN, STDOUT, STDERR, ERROR, RESIZE] = [0, 1, 2, 3, 4] as const;
 
@@ -34,7 +34,7 @@ export class WebSocketCommand implements CommandClient {
   }
 
   finish(status: CommandStatus): void {
-    const outcome = outcomeOf(this.channels.protocol, status);
+    const outcome = encodeOutcome(this.channels.protocol, status);
     if (outcome.length > 0) this.channels.send(ERROR, outcome);
     this.channels.close();
   }

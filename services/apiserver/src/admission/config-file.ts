@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
-import { LEVELS, levelVersionOf, type Policy } from "./pod-security/policy.ts";
+import { LEVELS, type Policy, parseLevelVersion } from "./pod-security/policy.ts";
 import { NO_SETTINGS, type PodSecuritySettings } from "./pod-security/settings.ts";
 
 /** The settings of plugins that come from the file of --admission-control-config-file. */
@@ -70,6 +70,6 @@ export async function readPluginSettings(path: string): Promise<PluginSettings> 
   else if (plugin?.path) content = await readFile(resolve(dirname(path), plugin.path), "utf8");
   else return { podSecurity: NO_SETTINGS };
   const { defaults, exemptions } = readConfigFile<PodSecurityDocument>(content, POD_SECURITY, "the configuration of PodSecurity");
-  const of = (mode: keyof Policy) => levelVersionOf(defaults[mode], defaults[`${mode}-version`]);
+  const of = (mode: keyof Policy) => parseLevelVersion(defaults[mode], defaults[`${mode}-version`]);
   return { podSecurity: { defaults: { enforce: of("enforce"), audit: of("audit"), warn: of("warn") }, exemptions } };
 }

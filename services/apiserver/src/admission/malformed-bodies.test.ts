@@ -19,7 +19,7 @@ import {
   trackManagedFields,
   type WriteContext,
 } from "@flotilla/api";
-import { type StructType, structOf } from "@flotilla/api/schema/schema.ts";
+import { getStruct, type StructType } from "@flotilla/api/schema/schema.ts";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { parseAllDocuments } from "yaml";
@@ -134,7 +134,7 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
       const problem = await (async () => WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(() => "", serverErrorOf);
       if (problem) failures.push(`${writeMode}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
     };
-    for (const path of fieldPaths(structOf(def.schema), seen)) {
+    for (const path of fieldPaths(getStruct(def.schema), seen)) {
       for (const value of EMPTY_VALUES) await attempt("create from JSON", path, value);
       // The full product of paths, values and write methods would take minutes, so the value/method pairs rotate across paths.
       for (const [index, value] of WRONG_VALUES.entries()) await attempt(names[(index + invocation) % names.length]!, path, value);

@@ -18,7 +18,7 @@ import type { RequestInfo } from "../request/request-info.ts";
 import { cachedChanges, cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
 import { forward, forwardUpgrade } from "../streams/forward.ts";
 import { startLocalServices } from "./autoregister.ts";
-import { AVAILABLE, checkServiceEndpoints, discoveryFailed, serviceOf, type Verdict } from "./availability.ts";
+import { AVAILABLE, checkServiceEndpoints, discoveryFailed, getService, type Verdict } from "./availability.ts";
 import { identityHeaders } from "./identity.ts";
 import { type Priorities, parseResourceList, type RemoteVersion } from "./merge.ts";
 import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";
@@ -200,7 +200,7 @@ export class Aggregator {
   }
 
   private async checkAvailability(remote: Remote): Promise<Verdict> {
-    const { namespace = "", name = "" } = serviceOf(remote.api);
+    const { namespace = "", name = "" } = getService(remote.api);
     const { store } = this.ctx;
     const service = cachedObject(store, "services", namespace, name);
     const slices = cachedObjects(store, "endpointslices", namespace).filter(

@@ -7,7 +7,7 @@ import type { SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { cachedChanges } from "../storage/cached.ts";
-import { certificatesOf } from "../tls/ca-bundle.ts";
+import { parseCertificates } from "../tls/ca-bundle.ts";
 import type { Certificates } from "../tls/certificates.ts";
 
 const NAMESPACE = "kube-system";
@@ -45,7 +45,7 @@ export async function startAuthenticationConfig(
       });
       await modifyStored(ctx, definition, NAMESPACE, NAME, (live) => {
         const known = (live["data"] ?? {}) as Data;
-        const data = combined(known, local, clock.now());
+        const data = mergeAuthenticationData(known, local, clock.now());
         return jsonEqual(data, known) ? undefined : { ...live, data };
       });
       written.resolve();
@@ -78,7 +78,7 @@ export function trustData(clientCa: string | undefined, header: RequestHeaderCon
 }
 
 /** Merges this server's data into that of the ConfigMap. Each CA and each name appears once, and expired CAs are removed. */
-export function combined(known: Data, local: Data, nowMs: number): Data {
+export function mergeAuthenticationData(known: Data, local: Data, nowMs: number): Data {
   const result: Data = { ...known };
   for (const [key, value] of Object.entries(local)) {
     const before = known[key];
@@ -99,7 +99,7 @@ function combinedBundle(before: string | undefined, local: string, nowMs: number
 
 function parseBundle(bundle: string): X509Certificate[] {
   try {
-    return certificatesOf(bundle);
+    return parseCertificates(bundle);
   } catch {
     // Certificates that can't be parsed are dropped.
     return [];

@@ -5,7 +5,7 @@ import { isEstablished } from "../extensions/status.ts";
 import type { SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
 import { cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
-import { cacheOf, keyOf } from "../storage/keys.ts";
+import { getCache, getStorageKey } from "../storage/keys.ts";
 import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";
 
 const MANAGED_LABEL = "kube-aggregator.kubernetes.io/automanaged";
@@ -50,7 +50,7 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
   async function removeManaged(name: string): Promise<void> {
     const api = cachedObject(store, "apiservices", "", name);
     if (api?.metadata.labels?.[MANAGED_LABEL] === undefined || api.spec?.service) return;
-    const entry = cacheOf(ctx, definition).get(keyOf(definition, "", name));
+    const entry = getCache(ctx, definition).get(getStorageKey(definition, "", name));
     if (entry) await store.remove(entry.key, entry.revision);
   }
 

@@ -20,7 +20,7 @@ export function checkServiceEndpoints(
   service: Service | undefined,
   slices: readonly EndpointSlice[],
 ): Verdict | undefined {
-  const { namespace, name, port = 443 } = serviceOf(api);
+  const { namespace, name, port = 443 } = getService(api);
   const serviceRef = `service/${name} in ${JSON.stringify(namespace)}`;
   if (!service) return unavailable("ServiceNotFound", `${serviceRef} is not present`);
   if (service.spec?.type === "ExternalName") return undefined;
@@ -39,7 +39,7 @@ export function checkServiceEndpoints(
 }
 
 /** Returns the Service reference of an extension server's APIService. Local APIServices have none. */
-export function serviceOf({ metadata, spec }: APIService) {
+export function getService({ metadata, spec }: APIService) {
   if (!spec?.service) throw new Error(`APIService ${metadata.name} has no service`);
   return spec.service;
 }

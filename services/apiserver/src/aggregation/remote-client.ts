@@ -6,7 +6,7 @@ import { type Address, serviceEndpoint } from "../network/service-endpoint.ts";
 import type { WatchCache } from "../storage/watch-cache.ts";
 import type { Destination } from "../streams/forward.ts";
 import { trustOptions } from "../tls/ca-bundle.ts";
-import { serviceOf } from "./availability.ts";
+import { getService } from "./availability.ts";
 
 /** The client certificate by which extension servers recognize this server as their front proxy. */
 export interface ProxyClient {
@@ -34,7 +34,7 @@ export class RemoteClient {
    * @throws ApiError ServiceUnavailable if the server's Service has no endpoint.
    */
   destination(api: APIService, path: string, headers: Record<string, string | string[]>): Destination {
-    const { namespace = "", name = "", port = 443 } = serviceOf(api);
+    const { namespace = "", name = "", port = 443 } = getService(api);
     const { host, port: at } = this.address(namespace, name, port);
     const servername = `${name}.${namespace}.svc`;
     return { scheme: "https", host, port: at, path, headers: { ...headers, host: servername }, tls: this.tls(api, servername) };

@@ -4,7 +4,7 @@ import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { AuditBackend } from "./backend.ts";
 import { captureBody, decodeRequestBody } from "./body.ts";
-import { type AuditContext, eventOf, type Outcome } from "./event.ts";
+import { type AuditContext, buildEvent, type Outcome } from "./event.ts";
 import type { AuditMetrics } from "./metrics.ts";
 import type { AuditPolicy, Stage } from "./policy.ts";
 
@@ -96,7 +96,7 @@ export class Audit {
     const { decision, call, body } = context;
     if (decision.omitStages.has(stage)) return true;
     if (outcome && decision.level !== "Metadata") outcome.body ??= decodeRequestBody(this.deps.definitions, call, body());
-    const event = eventOf(context, stage, this.deps.clock.now(), outcome);
+    const event = buildEvent(context, stage, this.deps.clock.now(), outcome);
     this.deps.metrics.sent();
     const kept = await Promise.all(this.backends.map((backend) => backend.record(event)));
     return !kept.includes(false);

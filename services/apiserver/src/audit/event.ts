@@ -46,7 +46,7 @@ export interface Outcome {
   annotations: Record<string, string>;
 }
 
-export function eventOf(
+export function buildEvent(
   { call, originalUser, decision, receivedMs }: Omit<AuditContext, "body">,
   stage: Stage,
   nowMs: number,

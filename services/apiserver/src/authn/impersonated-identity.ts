@@ -1,7 +1,7 @@
 import { dns1123LabelErrors, dns1123SubdomainErrors, FieldErrors } from "@flotilla/api";
 import { validateDomainPath } from "@flotilla/api/validation/common.ts";
 import { isNonEmpty } from "@flotilla/base";
-import { checkOf } from "../authz/attributes.ts";
+import { buildCheckAttributes } from "../authz/attributes.ts";
 import { type Attributes, type Authorizer, PRIVILEGED_GROUP } from "../authz/authorizer.ts";
 import type { Credentials, User } from "../request/call.ts";
 import { accessDenied } from "../request/errors.ts";
@@ -13,12 +13,12 @@ const GROUP = "authentication.k8s.io";
 const WILDCARD_THRESHOLD = 4;
 
 /** Returns the service account with this user name, or undefined if the name isn't that of a service account. */
-export function accountOf(user: string): { namespace: string; name: string } | undefined {
+export function parseServiceAccountName(user: string): { namespace: string; name: string } | undefined {
   const [, namespace = "", name = ""] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user) ?? [];
   return dns1123LabelErrors(namespace).length === 0 && dns1123SubdomainErrors(name).length === 0 ? { namespace, name } : undefined;
 }
 
-export function nodeOf(user: string): string | undefined {
+export function parseNodeName(user: string): string | undefined {
   const name = /^system:node:(.+)$/.exec(user)?.[1];
   return name && dns1123SubdomainErrors(name).length === 0 ? name : undefined;
 }
@@ -29,7 +29,7 @@ export function requireAllowed(authorizer: Authorizer, attributes: Attributes): 
   if (!decision.allowed) throw accessDenied(attributes.user, attributes, decision.reason);
 }
 
-type Target = Parameters<typeof checkOf>[2];
+type Target = Parameters<typeof buildCheckAttributes>[2];
 
 /**
  * Authorizes the caller for each attribute of the impersonated user: name, UID, groups and extra fields.
@@ -44,13 +44,15 @@ export function authorizeIdentity(
 ): void {
   const constrained = verb !== "impersonate";
   const group = constrained ? GROUP : "";
-  const check = (target: Target) => requireAllowed(authorizer, checkOf(caller, verb, target));
-  const forbid = (target: Target, why: string) => accessDenied(caller, checkOf(caller, verb, target), why);
+  const check = (target: Target) => requireAllowed(authorizer, buildCheckAttributes(caller, verb, target));
+  const forbid = (target: Target, why: string) => accessDenied(caller, buildCheckAttributes(caller, verb, target), why);
   const allowsWildcard = (count: number, target: Target) =>
-    constrained && count >= WILDCARD_THRESHOLD && authorizer.authorize(checkOf(caller, verb, { ...target, name: "*" })).allowed;
+    constrained &&
+    count >= WILDCARD_THRESHOLD &&
+    authorizer.authorize(buildCheckAttributes(caller, verb, { ...target, name: "*" })).allowed;
 
-  const account = accountOf(user);
-  const node = constrained ? nodeOf(user) : undefined;
+  const account = parseServiceAccountName(user);
+  const node = constrained ? parseNodeName(user) : undefined;
   if (account) check({ group, resource: "serviceaccounts", ...account });
   else if (node) check({ group, resource: "nodes", name: verb === "impersonate:associated-node" ? "*" : node });
   else check({ group, resource: "users", name: user });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkOf } from "../authz/attributes.ts";
+import { buildCheckAttributes } from "../authz/attributes.ts";
 import type { Attributes, Authorizer } from "../authz/authorizer.ts";
 import type { User } from "../request/call.ts";
 import { impersonate } from "./impersonation.ts";
@@ -23,7 +23,7 @@ function listAs(
       allowed.includes(textOf(attributes)) ? { allowed: true, reason: "" } : { allowed: false, denied: false, reason: "" },
     rulesFor: () => [],
   };
-  const request = checkOf(caller, "list", { resource: "pods" });
+  const request = buildCheckAttributes(caller, "list", { resource: "pods" });
   try {
     const { user, constraint } = impersonate(authorizer, request, { groups: [], extra: {}, ...desired });
     return [constraint ?? "impersonate", ...user.groups];

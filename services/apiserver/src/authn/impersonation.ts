@@ -15,7 +15,13 @@ import { type ApiError, apiError } from "@flotilla/api";
 import type { Attributes, Authorizer } from "../authz/authorizer.ts";
 import type { User } from "../request/call.ts";
 import { ANONYMOUS, AUTHENTICATED, UNAUTHENTICATED } from "./authenticator.ts";
-import { accountOf, authorizeIdentity, type ImpersonationRequest, nodeOf, requireAllowed } from "./impersonated-identity.ts";
+import {
+  authorizeIdentity,
+  type ImpersonationRequest,
+  parseNodeName,
+  parseServiceAccountName,
+  requireAllowed,
+} from "./impersonated-identity.ts";
 
 export interface Impersonated {
   user: User;
@@ -31,10 +37,12 @@ const hasOnlyName = ({ uid, groups, extra }: ImpersonationRequest): boolean =>
 /** The constrained modes. Each function reports whether its mode applies to the requested user. */
 const CONSTRAINED: Record<string, (requested: ImpersonationRequest, caller: User) => boolean> = {
   "associated-node": (requested, { name, extra }) =>
-    hasOnlyName(requested) && accountOf(name) !== undefined && extra?.[NODE_NAME]?.join() === (nodeOf(requested.user) ?? null),
-  "arbitrary-node": (requested) => hasOnlyName(requested) && nodeOf(requested.user) !== undefined,
-  serviceaccount: (requested) => hasOnlyName(requested) && accountOf(requested.user) !== undefined,
-  "user-info": ({ user }) => nodeOf(user) === undefined && accountOf(user) === undefined,
+    hasOnlyName(requested) &&
+    parseServiceAccountName(name) !== undefined &&
+    extra?.[NODE_NAME]?.join() === (parseNodeName(requested.user) ?? null),
+  "arbitrary-node": (requested) => hasOnlyName(requested) && parseNodeName(requested.user) !== undefined,
+  serviceaccount: (requested) => hasOnlyName(requested) && parseServiceAccountName(requested.user) !== undefined,
+  "user-info": ({ user }) => parseNodeName(user) === undefined && parseServiceAccountName(user) === undefined,
 };
 
 /**
@@ -69,9 +77,9 @@ export function impersonate(authorizer: Authorizer, request: Attributes, request
 function userOf(requested: ImpersonationRequest, constrained: boolean): User {
   const { user: name, uid, extra } = requested;
   const groups = [...requested.groups];
-  const account = accountOf(name);
+  const account = parseServiceAccountName(name);
   if (account && groups.length === 0) groups.push("system:serviceaccounts", `system:serviceaccounts:${account.namespace}`);
-  if (constrained && nodeOf(name)) groups.push("system:nodes");
+  if (constrained && parseNodeName(name)) groups.push("system:nodes");
   if (name === ANONYMOUS.name) {
     if (!groups.includes(UNAUTHENTICATED)) groups.push(UNAUTHENTICATED);
   } else if (!groups.includes(AUTHENTICATED) && !groups.includes(UNAUTHENTICATED)) groups.push(AUTHENTICATED);

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseRequestInfo } from "../request/request-info.ts";
-import { attributesOf } from "./attributes.ts";
+import { buildAttributes } from "./attributes.ts";
 
 const check = (url: string, name: string, method = "GET") =>
   test(`${method} ${url} is authorized with the name ${JSON.stringify(name)}`, () => {
     const { pathname, searchParams } = new URL(url, "https://x");
-    assert.equal(attributesOf({ name: "u", groups: [] }, parseRequestInfo(method, pathname, searchParams), searchParams).name, name);
+    assert.equal(buildAttributes({ name: "u", groups: [] }, parseRequestInfo(method, pathname, searchParams), searchParams).name, name);
   });
 
 check("/api/v1/namespaces/d/secrets/a", "a");

@@ -24,7 +24,7 @@ function nameOf(info: RequestInfo, fieldSelector: string | undefined, labelSelec
   return labelSelector && typeof parseRequirements(labelSelector) === "string" ? "" : name;
 }
 
-export function attributesOf(user: User, info: RequestInfo, query: URLSearchParams): Attributes {
+export function buildAttributes(user: User, info: RequestInfo, query: URLSearchParams): Attributes {
   const fieldSelector = query.get("fieldSelector") || undefined;
   return {
     user,
@@ -44,7 +44,7 @@ export function attributesOf(user: User, info: RequestInfo, query: URLSearchPara
 /**
  * Creates the attributes for checks that go beyond the request itself, such as those of the verbs impersonate, bind and escalate.
  */
-export function checkOf(
+export function buildCheckAttributes(
   user: User,
   verb: string,
   what: { group?: string; resource: string; subresource?: string; namespace?: string; name?: string },

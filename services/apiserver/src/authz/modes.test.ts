@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
-import { checkOf } from "./attributes.ts";
+import { buildCheckAttributes } from "./attributes.ts";
 import { createAuthorizer } from "./modes.ts";
 
 const create = (...modes: string[]) => createAuthorizer(new MemoryStore() as never, modes);
@@ -16,7 +16,7 @@ test("health endpoints need no authorization, but individual checks do", () => {
   const authorizer = create("RBAC");
   const anonymous = { name: "system:anonymous", groups: ["system:unauthenticated"] };
   const may = (path: string, verb = "get") =>
-    authorizer.authorize({ ...checkOf(anonymous, verb, { resource: "" }), isResource: false, path }).allowed;
+    authorizer.authorize({ ...buildCheckAttributes(anonymous, verb, { resource: "" }), isResource: false, path }).allowed;
   assert.deepEqual(
     ["/healthz", "/livez", "/readyz"].map((path) => may(path)),
     [true, true, true],

@@ -1,4 +1,4 @@
-import { configMapNamesOf, isMirrorPod, type PersistentVolume, type Pod, secretNamesOf } from "@flotilla/api";
+import { isMirrorPod, listConfigMapNames, listSecretNames, type PersistentVolume, type Pod } from "@flotilla/api";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
@@ -112,9 +112,9 @@ export function refersTo(pod: Pod, kind: Referred, name: string): boolean {
     case "serviceaccounts":
       return spec.serviceAccountName === name;
     case "secrets":
-      return secretNamesOf(spec).includes(name);
+      return listSecretNames(spec).includes(name);
     case "configmaps":
-      return configMapNamesOf(spec).includes(name);
+      return listConfigMapNames(spec).includes(name);
     case "persistentvolumeclaims":
       return claimsOf(pod).includes(name);
     case "resourceclaims":

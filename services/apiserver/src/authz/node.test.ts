@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseRequestInfo } from "../request/request-info.ts";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
-import { attributesOf } from "./attributes.ts";
+import { buildAttributes } from "./attributes.ts";
 import { NodeAuthorizer } from "./node.ts";
 
 const podOf = (name: string, nodeName: string, spec: object = {}, annotations: object = {}) => ({
@@ -61,7 +61,7 @@ const node = { name: "system:node:n1", groups: ["system:nodes", "system:authenti
 function verdict(request: string, user = node): string {
   const [method, target] = request.split(" ") as [string, string];
   const { pathname, searchParams } = new URL(`https://x${target}`);
-  const decision = authorizer.authorize(attributesOf(user, parseRequestInfo(method, pathname, searchParams), searchParams));
+  const decision = authorizer.authorize(buildAttributes(user, parseRequestInfo(method, pathname, searchParams), searchParams));
   return decision.allowed ? "" : decision.reason || "no opinion";
 }
 

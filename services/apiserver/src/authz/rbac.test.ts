@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { resourcePrefix } from "../storage/keys.ts";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
-import { checkOf } from "./attributes.ts";
+import { buildCheckAttributes } from "./attributes.ts";
 import { RbacAuthorizer } from "./rbac.ts";
 
 const GET = (resource: string) => [{ verbs: ["get"], apiGroups: [""], resources: [resource] }];
@@ -19,7 +19,7 @@ const bind = (name: string, roleName: string, subject: object) => ({
 });
 const jane = { name: "jane", groups: ["dev"] };
 const may = (authorizer: RbacAuthorizer, resource: string, user = jane) =>
-  authorizer.authorize(checkOf(user, "get", { resource, namespace: "ns", name: "x" })).allowed;
+  authorizer.authorize(buildCheckAttributes(user, "get", { resource, namespace: "ns", name: "x" })).allowed;
 
 test("aggregated roles can select other aggregated roles, even in a cycle", () => {
   const store = new MemoryStore().seed(
@@ -47,7 +47,7 @@ test("each of a hundred roles that all select each other counts once", () => {
 
 test("decisions about very long paths are not cached", () => {
   const authorizer = new RbacAuthorizer(new MemoryStore() as never);
-  const send = (path: string) => authorizer.authorize({ ...checkOf(jane, "get", { resource: "" }), isResource: false, path });
+  const send = (path: string) => authorizer.authorize({ ...buildCheckAttributes(jane, "get", { resource: "" }), isResource: false, path });
   for (let i = 0; i < 100; i++) send(`/${i}${"x".repeat(10_000)}`);
   send("/short");
   assert.equal((authorizer as unknown as { decisions: Map<string, unknown> }).decisions.size, 1);
@@ -78,7 +78,7 @@ test("a decision names the binding that allows a request, or the missing roles t
   });
   const authorizer = new RbacAuthorizer(store as never);
   const reason = (name: string, namespace: string) =>
-    authorizer.authorize(checkOf({ name, groups: [] }, "get", { resource: "pods", namespace, name: "x" })).reason;
+    authorizer.authorize(buildCheckAttributes({ name, groups: [] }, "get", { resource: "pods", namespace, name: "x" })).reason;
   assert.equal(
     reason("system:serviceaccount:ns:bot", "ns"),
     'RBAC: allowed by RoleBinding "b/ns" of ClusterRole "reader" to ServiceAccount "bot/ns"',

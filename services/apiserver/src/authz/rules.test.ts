@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkOf } from "./attributes.ts";
+import { buildCheckAttributes } from "./attributes.ts";
 import type { PolicyRule } from "./authorizer.ts";
-import { compact, ruleAllows, uncovered } from "./rules.ts";
+import { compact, findUncoveredRules, ruleAllows } from "./rules.ts";
 
 const rule = (verbs: string, groups: string, resources: string, names = ""): PolicyRule => ({
   verbs: verbs.split(" "),
@@ -11,9 +11,9 @@ const rule = (verbs: string, groups: string, resources: string, names = ""): Pol
   ...(names ? { resourceNames: names.split(" ") } : {}),
 });
 
-const allows = (expected: boolean, what: PolicyRule, verb: string, target: Parameters<typeof checkOf>[2]) =>
+const allows = (expected: boolean, what: PolicyRule, verb: string, target: Parameters<typeof buildCheckAttributes>[2]) =>
   test(`${JSON.stringify(what)} ${expected ? "allows" : "denies"} ${verb} ${JSON.stringify(target)}`, () => {
-    assert.equal(ruleAllows(what, checkOf({ name: "u", groups: [] }, verb, target)), expected);
+    assert.equal(ruleAllows(what, buildCheckAttributes({ name: "u", groups: [] }, verb, target)), expected);
   });
 
 allows(true, rule("get", "core", "pods"), "get", { resource: "pods", namespace: "d", name: "a" });
@@ -29,7 +29,7 @@ allows(false, rule("list", "core", "secrets", "a b"), "list", { resource: "secre
 
 const escalates = (owned: PolicyRule[], desired: PolicyRule[], expected: PolicyRule[]) =>
   test(`a user with ${JSON.stringify(owned)} may grant ${JSON.stringify(desired)} except ${expected.length} rules`, () => {
-    assert.deepEqual(uncovered(owned, desired), expected);
+    assert.deepEqual(findUncoveredRules(owned, desired), expected);
   });
 
 escalates([rule("get list", "core", "pods")], [rule("get", "core", "pods")], []);
@@ -51,11 +51,11 @@ escalates([{ verbs: ["*"], nonResourceURLs: ["/a**"] }], [{ verbs: ["get"], nonR
 escalates([rule("get", "core", "secrets", "a b")], [rule("get", "core", "secrets", "b")], []);
 
 test("permissions for the same resource are compacted into one rule", () => {
-  const missing = uncovered([], [rule("get list", "core", "pods secrets")]);
+  const missing = findUncoveredRules([], [rule("get list", "core", "pods secrets")]);
   assert.deepEqual(compact(missing), [rule("get list", "core", "pods"), rule("get list", "core", "secrets")]);
 });
 
 test("a rule with millions of combinations is rejected before they are listed", () => {
   const many = Array.from({ length: 100 }, (_, index) => `x${index}`).join(" ");
-  assert.throws(() => uncovered([], [rule(many, many, many, many)]), { code: 413 });
+  assert.throws(() => findUncoveredRules([], [rule(many, many, many, many)]), { code: 413 });
 });

@@ -32,7 +32,7 @@ function permissionCount({ verbs = [], apiGroups = [], resources = [], resourceN
  * Returns the permissions in `requested` that `owned` doesn't cover (upstream's validation.Covers). Users can only grant what they hold.
  * @throws ApiError RequestEntityTooLarge
  */
-export function uncovered(owned: readonly PolicyRule[], requested: readonly PolicyRule[]): PolicyRule[] {
+export function findUncoveredRules(owned: readonly PolicyRule[], requested: readonly PolicyRule[]): PolicyRule[] {
   if (requested.reduce((sum, rule) => sum + permissionCount(rule), 0) > MAX_PERMISSIONS) {
     const problem = `a role with more than ${MAX_PERMISSIONS} permissions needs the verb "escalate" or "bind"`;
     throw apiError("RequestEntityTooLarge", `Request entity too large: ${problem}`);

@@ -1,12 +1,12 @@
 import { isNotFound, jsonEqual, type KubeObject } from "@flotilla/api";
-import { addressAt, familyOf, type IpRange, raceTimeout } from "@flotilla/base";
+import { addressAt, getIpFamily, type IpRange, raceTimeout } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import type { SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { repeat } from "../registry/repeat.ts";
 import { cachedEvents, cachedObjects } from "../storage/cached.ts";
-import { cacheOf, keyOf, resourcePrefix } from "../storage/keys.ts";
+import { getCache, getStorageKey, resourcePrefix } from "../storage/keys.ts";
 import { ensureServiceRange } from "./service-range.ts";
 
 const LEASES = "masterleases";
@@ -104,7 +104,7 @@ export class KubernetesService {
   private async ensureService(): Promise<void> {
     await ensureServiceRange(this.ctx, this.advertised.serviceRanges);
     const definition = this.ctx.definitions.get("", "v1", "services");
-    if (cacheOf(this.ctx, definition).get(keyOf(definition, NAMESPACE, NAME))) return;
+    if (getCache(this.ctx, definition).get(getStorageKey(definition, NAMESPACE, NAME))) return;
     const object: KubeObject = {
       kind: "Service",
       apiVersion: "v1",
@@ -133,7 +133,7 @@ export class KubernetesService {
     const slice = {
       kind: "EndpointSlice",
       apiVersion: "discovery.k8s.io/v1",
-      addressType: familyOf(this.advertised.address),
+      addressType: getIpFamily(this.advertised.address),
       endpoints: addresses.map((ip) => ({ addresses: [ip], conditions: { ready: true } })),
       ports,
     };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
-import { checkOf } from "../authz/attributes.ts";
+import { buildCheckAttributes } from "../authz/attributes.ts";
 import { createAuthorizer } from "../authz/modes.ts";
 import { serverFixture } from "../registry/testing/fixture.ts";
 import { ensureRbac } from "./rbac.ts";
@@ -18,10 +18,10 @@ function may(name: string, permission: string, groups: string[] = []): boolean {
   const [verb = "", what = ""] = permission.split(" ");
   const user = { name, groups };
   if (what.startsWith("/"))
-    return authorizer.authorize({ ...checkOf(user, verb, { resource: "" }), isResource: false, path: what }).allowed;
+    return authorizer.authorize({ ...buildCheckAttributes(user, verb, { resource: "" }), isResource: false, path: what }).allowed;
   const [group, resource = "", subresource = ""] = what.split("/");
   const attributes = { group: group === "core" ? "" : group!, resource, subresource, namespace: "ns", name: "x" };
-  return authorizer.authorize(checkOf(user, verb, attributes)).allowed;
+  return authorizer.authorize(buildCheckAttributes(user, verb, attributes)).allowed;
 }
 
 /** The user-facing roles, from least to most privileged. */

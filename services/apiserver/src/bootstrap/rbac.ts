@@ -1,6 +1,6 @@
 import type { KubeObject } from "@flotilla/api";
 import type { PolicyRule } from "../authz/authorizer.ts";
-import { uncovered } from "../authz/rules.ts";
+import { findUncoveredRules } from "../authz/rules.ts";
 import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
@@ -40,7 +40,7 @@ async function ensureRole(ctx: ServerContext, role: BootstrapRole): Promise<void
   await modifyStored(ctx, definition, role.namespace ?? "", role.name, (current) => {
     if (current.metadata.annotations?.[AUTO_UPDATE] === "false") return undefined;
     const rules = (current["rules"] ?? []) as PolicyRule[];
-    const missing = uncovered(rules, role.rules);
+    const missing = findUncoveredRules(rules, role.rules);
     return missing.length === 0 ? undefined : { ...current, rules: [...rules, ...missing] };
   });
 }

@@ -2,7 +2,7 @@ import { decodeBody, isApiError, jsonEqual, jsonText, type KubeObject, type Reso
 import { KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
 import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
-import { cacheOf, keyPrefix } from "../storage/keys.ts";
+import { getCache, keyPrefix } from "../storage/keys.ts";
 
 /** Key under which etcd keeps the Kubernetes version to which all objects have been upgraded. */
 const KEY = "/flotilla/objects-version";
@@ -21,7 +21,7 @@ export async function upgradeStored(ctx: SyncedServerContext): Promise<void> {
     // are skipped.
     if (!definition.storage || definition.storage.toStored || definition.custom) continue;
     await logApiErrors(ctx, definition, async () => {
-      for (const { object, lease } of [...cacheOf(ctx, definition).scan(keyPrefix(definition, ""))]) {
+      for (const { object, lease } of [...getCache(ctx, definition).scan(keyPrefix(definition, ""))]) {
         const { namespace = "", name = "" } = object.metadata;
         const change = (current: KubeObject) => upgraded(definition, current);
         // Objects with a lease are skipped, since etcd deletes them soon.

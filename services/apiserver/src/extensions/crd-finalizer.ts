@@ -5,7 +5,7 @@ import type { ServerContext } from "../registry/context.ts";
 import { compareAndSwap } from "../registry/writes/compare-and-swap.ts";
 import { deleteObject } from "../registry/writes/delete.ts";
 import { cachedEvents, cachedObject } from "../storage/cached.ts";
-import { cacheOf, keyPrefix } from "../storage/keys.ts";
+import { getCache, keyPrefix } from "../storage/keys.ts";
 import { storedBytes } from "../storage/views.ts";
 import { CRDS, crdDefinition, writeStatus } from "./definition.ts";
 import { withCondition } from "./status.ts";
@@ -58,7 +58,7 @@ async function isEmptied(ctx: ServerContext, instances: ResourceDefinition, sign
 /** Deletes all instances. @returns how many there were */
 async function deleteAll(ctx: ServerContext, def: ResourceDefinition): Promise<number> {
   await ctx.store.waitUntilFresh();
-  const entries = [...cacheOf(ctx, def).scan(keyPrefix(def, ""))];
+  const entries = [...getCache(ctx, def).scan(keyPrefix(def, ""))];
   const pending = entries.filter(({ object }) => object.metadata.deletionTimestamp === undefined).values();
   const worker = async () => {
     for (const { namespace, name } of pending) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type CustomResourceDefinition, FieldErrors, type JsonSchema, type KubeObject, structuralOf } from "@flotilla/api";
+import { buildStructural, type CustomResourceDefinition, FieldErrors, type JsonSchema, type KubeObject } from "@flotilla/api";
 import { escapedName } from "@flotilla/kube-cel";
 import { compileRules } from "./rules.ts";
 import { nextStatus } from "./status.ts";
@@ -8,7 +8,7 @@ import { nextStatus } from "./status.ts";
 const NOW = Date.parse("2024-01-01T00:00:00Z");
 
 function verdict(spec: JsonSchema, value: unknown, old?: unknown): string {
-  const check = compileRules(structuralOf({ type: "object", properties: { spec } }));
+  const check = compileRules(buildStructural({ type: "object", properties: { spec } }));
   const errors = new FieldErrors();
   const object = (of: unknown) => ({ metadata: { name: "x" }, spec: of }) as KubeObject;
   check?.(object(value), old === undefined ? undefined : object(old), errors);

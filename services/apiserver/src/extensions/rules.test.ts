@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FieldErrors, type JsonSchema, type KubeObject, structuralOf } from "@flotilla/api";
+import { buildStructural, FieldErrors, type JsonSchema, type KubeObject } from "@flotilla/api";
 import { compileRules } from "./rules.ts";
 
 const INTEGER = { type: "integer" };
@@ -17,7 +17,7 @@ function update(schema: JsonSchema, value: unknown, old = value): { errors: stri
   const errors = new FieldErrors();
   const warnings = [] as string[];
   const thing = (spec: unknown) => ({ metadata: { name: "x" }, spec }) as KubeObject;
-  compileRules(structuralOf(object({ spec: schema })))!(thing(value), thing(old), errors, (text) => warnings.push(text));
+  compileRules(buildStructural(object({ spec: schema })))!(thing(value), thing(old), errors, (text) => warnings.push(text));
   return { errors: errors.list.map(({ field, message }) => `${field}: ${message}`), warnings };
 }
 

@@ -22,7 +22,7 @@ import {
   type Program,
   typeText,
 } from "@flotilla/cel";
-import { typeOf } from "@flotilla/kube-cel";
+import { toCelType } from "@flotilla/kube-cel";
 
 /** Limit on the cost of all rules that run for one object. */
 const MAX_OBJECT_COST = 10_000_000;
@@ -130,7 +130,7 @@ function checkConstants({ constantProblem }: Program, what: string): void {
 }
 
 function variablesOf(schema: Structural, { optionalOldSelf }: Rule, resource: boolean): Record<string, CelType> {
-  const self = typeOf(schema, resource || schema.embedded);
+  const self = toCelType(schema, resource || schema.embedded);
   if (!self) throw new Error("rule is on a schema without a type");
   return { self, oldSelf: optionalOldSelf ? optionalOf(self) : self };
 }
@@ -273,5 +273,5 @@ const evaluationError = (message: string, rule: string): string =>
 const fieldAt = (path: string): string => path.replace(/^\./, "") || "<nil>";
 
 function optional(old: unknown, schema: Structural): Optional {
-  return old === undefined ? Optional.none : new Optional(fromJson(old, typeOf(schema)));
+  return old === undefined ? Optional.none : new Optional(fromJson(old, toCelType(schema)));
 }

@@ -1,5 +1,6 @@
 /** Checks of a CustomResourceDefinition that need CEL: rules must compile, hold for the defaults, and not cost too much. */
 import {
+  buildStructural,
   type CustomResourceDefinition,
   type FieldError,
   FieldErrors,
@@ -11,11 +12,10 @@ import {
   type Rule,
   type Structural,
   schemaPaths,
-  structuralOf,
   type WriteContext,
 } from "@flotilla/api";
 import type { Budget } from "@flotilla/cel";
-import { occurrencesMax, typeOf } from "@flotilla/kube-cel";
+import { occurrencesMax, toCelType } from "@flotilla/kube-cel";
 import { excess, MAX_EXPRESSION_COST, SchemaCost } from "./rule-costs.ts";
 import { type Costed, checkDefault, compileCheck, compileMessage, compileProblem, newBudget, usesOldSelf } from "./rules.ts";
 
@@ -46,7 +46,7 @@ function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition |
   const budget = newBudget();
   for (const { path, schema } of schemaPaths(crd)) {
     if (!isStructural(schema)) continue;
-    const structural = structuralOf(schema);
+    const structural = buildStructural(schema);
     const known = found.list.length;
     checkDefaults({ ...structural, embedded: true }, path, found, budget);
     // As in upstream, the rules themselves are only checked if all defaults pass them.
@@ -129,7 +129,7 @@ class RuleChecks {
     // Only items of lists with listType "map" can be matched with their old versions. A list without a type is atomic.
     if (items) this.schema(items, `${path}.items`, listType === "map" ? inside : atomic);
     if (rules.length === 0 || this.invalidFields.some((field) => isWithin(field, path))) return;
-    if (!typeOf(schema, schemaContext.root || schema.embedded))
+    if (!toCelType(schema, schemaContext.root || schema.embedded))
       return this.errors.internal(`${path}.x-kubernetes-validations`, WITHOUT_TYPE);
     for (const [index, rule] of rules.entries()) this.rule(schema, rule, `${path}.x-kubernetes-validations[${index}]`, schemaContext);
   }

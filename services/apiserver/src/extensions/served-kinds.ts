@@ -9,7 +9,7 @@ import {
 import { WebhookClient } from "../network/webhook-client.ts";
 import type { ServerContext } from "../registry/context.ts";
 import { forbidden } from "../request/errors.ts";
-import { cacheOf } from "../storage/keys.ts";
+import { getCache } from "../storage/keys.ts";
 import { webhookConverter } from "./conversion.ts";
 import { Retirement } from "./retirement.ts";
 import { compileRules } from "./rules.ts";
@@ -91,7 +91,7 @@ export class ServedKinds {
   remove(crd: Stored<CustomResourceDefinition>): void {
     const definition = this.of(crd.metadata.name);
     this.withdraw(crd);
-    if (definition) cacheOf(this.ctx, definition).forgetHistory();
+    if (definition) getCache(this.ctx, definition).forgetHistory();
   }
 
   private isBuiltin(group: string, version: string): boolean {

@@ -1,7 +1,7 @@
 import { type KubeObject, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "@flotilla/api";
 import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import { cacheOf, keyOf } from "../storage/keys.ts";
+import { getCache, getStorageKey } from "../storage/keys.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
 
 export const FLOW_GROUP = "flowcontrol.apiserver.k8s.io";
@@ -44,7 +44,7 @@ async function ensureAll(
 async function removeObsolete(ctx: ServerContext): Promise<void> {
   const definition = ctx.definitions.get(FLOW_GROUP, "v1", "flowschemas");
   for (const name of OBSOLETE_SCHEMAS) {
-    const entry = cacheOf(ctx, definition).get(keyOf(definition, "", name));
+    const entry = getCache(ctx, definition).get(getStorageKey(definition, "", name));
     if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true") await ctx.store.remove(entry.key, entry.revision);
   }
 }

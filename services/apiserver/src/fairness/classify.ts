@@ -49,7 +49,7 @@ function matchesPath(pattern: string, path: string): boolean {
 }
 
 /** Returns what distinguishes the flows of this schema: the user, the namespace, or nothing. */
-export function distinguisherOf({ spec }: FlowSchema, user: User, info: RequestInfo): string {
+export function getDistinguisher({ spec }: FlowSchema, user: User, info: RequestInfo): string {
   if (spec.distinguisherMethod?.type === "ByUser") return user.name;
   return spec.distinguisherMethod?.type === "ByNamespace" ? info.namespace : "";
 }

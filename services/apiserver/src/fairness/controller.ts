@@ -6,7 +6,7 @@ import { modifyStored } from "../registry/modify-stored.ts";
 import { repeat } from "../registry/repeat.ts";
 import { cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
 import { ensureFlowControl, FLOW_GROUP } from "./bootstrap.ts";
-import { danglingOf, withCondition } from "./dangling.ts";
+import { checkDangling, withCondition } from "./dangling.ts";
 
 const SCHEMAS = "flowschemas";
 const LEVELS = "prioritylevelconfigurations";
@@ -27,7 +27,7 @@ export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal):
   /** Returns the FlowSchema with an updated condition, or undefined if it is up to date. */
   const next = (schema: FlowSchema): FlowSchema | undefined => {
     const exists = cachedObject(store, LEVELS, "", levelOf(schema)) !== undefined;
-    const conditions = withCondition(schema.status?.conditions ?? [], danglingOf(levelOf(schema), exists), rfc3339(clock.now()));
+    const conditions = withCondition(schema.status?.conditions ?? [], checkDangling(levelOf(schema), exists), rfc3339(clock.now()));
     return conditions && { ...schema, status: { ...schema.status, conditions } };
   };
 

@@ -7,7 +7,7 @@ export interface Condition {
   lastTransitionTime?: string;
 }
 
-export function danglingOf(level: string, exists: boolean): Condition {
+export function checkDangling(level: string, exists: boolean): Condition {
   const references = `This FlowSchema references the PriorityLevelConfiguration object named ${JSON.stringify(level)}`;
   return exists
     ? { type: "Dangling", status: "False", reason: "Found", message: `${references} and it exists` }

@@ -5,12 +5,12 @@ import type { Reply } from "../request/reply.ts";
 import { isLongRunning } from "../request/request-info.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 import type { WatchCache } from "../storage/watch-cache.ts";
-import { distinguisherOf, matchesSchema } from "./classify.ts";
+import { getDistinguisher, matchesSchema } from "./classify.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
 import type { FlowSchema, PriorityLevelConfiguration } from "./objects.ts";
 import { type Done, type LevelLimits, PriorityLevel, type Queue, type Rejection, type Waiting } from "./priority-level.ts";
 import { byUtilization, mayRun } from "./seats.ts";
-import { seatsOf } from "./work-estimator.ts";
+import { computeSeats } from "./work-estimator.ts";
 
 export interface FlowControllerDeps {
   clock: Clock;
@@ -76,8 +76,8 @@ export class FlowController {
 
   private async runLimited(call: Call, schema: FlowSchema, levelName: string, handler: () => Promise<Reply>): Promise<Reply> {
     const level = this.levels.get(levelName) ?? this.levels.get(CATCH_ALL)!;
-    const seats = seatsOf(call, () => this.deps.countOf(call));
-    const flow = { schema: schema.metadata.name, distinguisher: distinguisherOf(schema, call.user, call.info) };
+    const seats = computeSeats(call, () => this.deps.countOf(call));
+    const flow = { schema: schema.metadata.name, distinguisher: getDistinguisher(schema, call.user, call.info) };
     const queue = level.queueOf(`${flow.schema}\n${flow.distinguisher}`);
     const done = await this.admit(call, level, queue, seats, flow);
     const startedMs = this.deps.clock.monotonic();

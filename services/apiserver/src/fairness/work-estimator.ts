@@ -5,7 +5,7 @@ const OBJECTS_PER_SEAT = 100;
 const MAX_SEATS = 10;
 
 /** Returns how many seats a request takes. @param count returns how many objects the resource has */
-export function seatsOf(call: Call, count: () => number): number {
+export function computeSeats(call: Call, count: () => number): number {
   if (call.info.verb !== "list") return 1;
   const limit = Number(call.query.get("limit") ?? 0);
   const all = count();

@@ -2,7 +2,7 @@ import type { TLSSocket } from "node:tls";
 import { type Clock, type Random, uuid } from "@flotilla/base";
 import type { ResourceRef } from "@flotilla/rpc/api";
 import type { StreamCall, UnaryCall } from "@flotilla/rpc/transport";
-import { bearerOf, certificateOf } from "../http/credentials.ts";
+import { getCertificateCredentials, parseBearerToken } from "../http/credentials.ts";
 import type { Call, Credentials } from "../request/call.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 
@@ -24,7 +24,7 @@ const NOTHING = Buffer.alloc(0);
 const CALL_FINISHED = new DOMException("This operation was aborted", "AbortError");
 
 /** Converts a gRPC request to the Call that REST requests also use. `ended` must be called when the request completes. */
-export function callOf(
+export function createGrpcCall(
   { clock, random }: CallDeps,
   grpc: Pick<UnaryCall | StreamCall, "headers" | "session">,
   ref: ResourceRef | undefined,
@@ -36,7 +36,11 @@ export function callOf(
   const call: Call = {
     info,
     query: searchParams(query),
-    credentials: { ...certificateOf(session.socket as TLSSocket), ...bearerOf(headers["authorization"]), ...impersonationOf(headers) },
+    credentials: {
+      ...getCertificateCredentials(session.socket as TLSSocket),
+      ...parseBearerToken(headers["authorization"]),
+      ...impersonationOf(headers),
+    },
     contentType,
     accept: undefined,
     ifNoneMatch: undefined,

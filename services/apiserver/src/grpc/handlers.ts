@@ -14,7 +14,7 @@ import {
 import type { RequestMetrics } from "../http/metrics.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
-import { type CallDeps, callOf, type RestEquivalent } from "./call.ts";
+import { type CallDeps, createGrpcCall, type RestEquivalent } from "./call.ts";
 import { writeWatch } from "./watch-writer.ts";
 
 type Handler = (call: Call) => Promise<Reply>;
@@ -32,7 +32,7 @@ export function createHandlers(
     toResponse: (reply: Reply, call: Call) => R,
   ) => {
     return (request: Q, grpc: UnaryCall): Promise<R> => {
-      const { call, ended } = callOf(deps, grpc, request.ref, toRest(request));
+      const { call, ended } = createGrpcCall(deps, grpc, request.ref, toRest(request));
       grpc.onClose(ended);
       const done = metrics.begin(call.info, call);
       return handler(call).then(
@@ -72,7 +72,7 @@ export function createHandlers(
       objectReply,
     ),
     watch: (request, replies) => {
-      const { call, ended } = callOf(deps, replies.call, request.ref, { verb: "watch", query: watchQuery(request) });
+      const { call, ended } = createGrpcCall(deps, replies.call, request.ref, { verb: "watch", query: watchQuery(request) });
       replies.call.onClose = ended;
       const done = metrics.begin(call.info, call);
       return handler(call).then(

@@ -11,12 +11,12 @@ import {
 import { ApiServerService } from "@flotilla/rpc/api-replies";
 import { ANONYMOUS, unauthorized } from "../authn/authenticator.ts";
 import type { RequestMetrics } from "../http/metrics.ts";
-import { statusOf } from "../http/respond.ts";
+import { toStatus } from "../http/respond.ts";
 import type { Call, User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
 import { rejectionLog } from "../tls/rejection-log.ts";
-import { callOf } from "./call.ts";
+import { createGrpcCall } from "./call.ts";
 import { createHandlers } from "./handlers.ts";
 import { MAX_REQUEST_BYTES, withBoundedRequests } from "./request-limits.ts";
 
@@ -32,7 +32,7 @@ interface GrpcDeps {
 
 /** Returns flotilla.api.v1, which offers the requests of the REST API to this project's components over gRPC. */
 export function grpcApi({ clock, random, log, metrics }: GrpcDeps, handler: (call: Call) => Promise<Reply>): ServiceBinding {
-  const fail = (error: unknown) => apiErrorToGrpc(statusOf(error, log));
+  const fail = (error: unknown) => apiErrorToGrpc(toStatus(error, log));
   return bind(withBoundedRequests(ApiServerService), createHandlers({ clock, random }, metrics, handler, fail));
 }
 
@@ -54,12 +54,12 @@ export function startGrpc(
     // The message hasn't been read yet, so the call names no resource.
     async authenticate(caller) {
       try {
-        const user = await core.authenticate(callOf(deps, caller, undefined, { verb: "", query: {} }).call);
+        const user = await core.authenticate(createGrpcCall(deps, caller, undefined, { verb: "", query: {} }).call);
         if (user.name === ANONYMOUS.name) throw unauthorized();
         caller.session.markAuthenticated?.();
         return user.name;
       } catch (error) {
-        throw apiErrorToGrpc(statusOf(error, deps.log));
+        throw apiErrorToGrpc(toStatus(error, deps.log));
       }
     },
   });

@@ -1,7 +1,7 @@
 import type { ResourceDefinition, Status } from "@flotilla/api";
 import type { ResponseStream } from "@flotilla/rpc";
 import type { WatchEvent, WatchReply } from "@flotilla/rpc/api";
-import { apiVersionOf } from "../http/render.ts";
+import { getApiVersion } from "../http/render.ts";
 import type { WatchSink, WatchSource } from "../request/reply.ts";
 
 /** If more bytes than this wait to be sent, the client is disconnected, as over REST. */
@@ -35,7 +35,7 @@ export function writeWatch(
       const annotations = initial ? { annotations: { "k8s.io/initial-events-end": "true" } } : {};
       push(
         "BOOKMARK",
-        encode({ kind: def.kind, apiVersion: apiVersionOf(def), metadata: { resourceVersion: String(revision), ...annotations } }),
+        encode({ kind: def.kind, apiVersion: getApiVersion(def), metadata: { resourceVersion: String(revision), ...annotations } }),
       );
     },
     error: (status: Status) => push("ERROR", encode(status)),

@@ -4,7 +4,7 @@ import { type Clock, type ConnectionLimiter, type Random, uuid } from "@flotilla
 import type { Call, Credentials, User } from "../request/call.ts";
 import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
 import { readBody } from "./body.ts";
-import { certificateOf, credentialsOf } from "./credentials.ts";
+import { getCertificateCredentials, readCredentials } from "./credentials.ts";
 
 /** The reason for abort(). Without one, abort() would create an exception for every finished request. */
 const DISCONNECTED = "client disconnected";
@@ -17,7 +17,7 @@ interface CallDeps {
 }
 
 /** Converts an HTTP request to a Call. Returns undefined if the request target isn't a path. */
-export function callOf(request: IncomingMessage, disconnection: Disconnection, deps: CallDeps): Call | undefined {
+export function createHttpCall(request: IncomingMessage, disconnection: Disconnection, deps: CallDeps): Call | undefined {
   const target = request.url ?? "/";
   return target.startsWith("/") ? new HttpCall(request, target, disconnection, deps) : undefined;
 }
@@ -50,7 +50,7 @@ class HttpCall implements Call {
     const queryAt = target.indexOf("?");
     this.query = queryAt < 0 ? new URLSearchParams() : new URLSearchParams(target.slice(queryAt + 1));
     this.info = parseRequestInfo(request.method ?? "GET", queryAt < 0 ? target : target.slice(0, queryAt), this.query);
-    this.credentials = credentialsOf(certificateOf(request.socket as TLSSocket), request);
+    this.credentials = readCredentials(getCertificateCredentials(request.socket as TLSSocket), request);
     this.contentType = headers["content-type"];
     this.accept = headers.accept;
     this.ifNoneMatch = headers["if-none-match"];

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { credentialsOf, subjectOf } from "./credentials.ts";
+import { parseSubject, readCredentials } from "./credentials.ts";
 
 test("a certificate's CN is the user, and each O is a group", () => {
   const rawFingerprint = "0A:FF";
   const fingerprint = "0aff";
-  assert.deepEqual(subjectOf({ CN: "jane", O: ["dev", "ops"] }, rawFingerprint), {
+  assert.deepEqual(parseSubject({ CN: "jane", O: ["dev", "ops"] }, rawFingerprint), {
     certificate: { commonName: "jane", organizations: ["dev", "ops"], fingerprint },
   });
-  assert.deepEqual(subjectOf({ CN: "root", O: "system:masters", "1.3.6.1.4.1.57683.2": "7" }, rawFingerprint), {
+  assert.deepEqual(parseSubject({ CN: "root", O: "system:masters", "1.3.6.1.4.1.57683.2": "7" }, rawFingerprint), {
     certificate: { commonName: "root", organizations: ["system:masters"], uid: "7", fingerprint },
   });
-  assert.deepEqual(subjectOf({ O: "dev" }, rawFingerprint), { badCertificate: true });
-  assert.deepEqual(subjectOf({ CN: "jane", "1.3.6.1.4.1.57683.2": ["7", "8"] }, rawFingerprint), { badCertificate: true });
+  assert.deepEqual(parseSubject({ O: "dev" }, rawFingerprint), { badCertificate: true });
+  assert.deepEqual(parseSubject({ CN: "jane", "1.3.6.1.4.1.57683.2": ["7", "8"] }, rawFingerprint), { badCertificate: true });
 });
 
 /** Creates the headers of a request in the form that Node provides. */
@@ -21,7 +21,7 @@ const requestOf = (...lines: [string, string][]) => ({
   rawHeaders: lines.flat(),
 });
 const check = (lines: [string, string][], expected: object) =>
-  test(JSON.stringify(lines), () => assert.deepEqual(credentialsOf({}, requestOf(...lines)), expected));
+  test(JSON.stringify(lines), () => assert.deepEqual(readCredentials({}, requestOf(...lines)), expected));
 
 check([], {});
 check([["Authorization", "Bearer abc"]], { bearerToken: "abc" });
@@ -48,7 +48,7 @@ test("a WebSocket client can send its token as a subprotocol, which is then stri
   const secret = `base64url.bearer.authorization.k8s.io.${Buffer.from("abc").toString("base64url")}`;
   const offer = (protocols: string, upgrade = "websocket") => {
     const request = requestOf(["Upgrade", upgrade], ["Sec-WebSocket-Protocol", protocols]);
-    const { bearerToken } = credentialsOf({}, request);
+    const { bearerToken } = readCredentials({}, request);
     return [bearerToken, request.headers["sec-websocket-protocol"]];
   };
   assert.deepEqual(offer(`${secret}, v5.channel.k8s.io`), ["abc", "v5.channel.k8s.io"]);
@@ -68,7 +68,7 @@ const config = {
 };
 const proxied = (lines: [string, string][], expected: object | undefined) =>
   test(`a front proxy sends ${JSON.stringify(lines)}`, () =>
-    assert.deepEqual(credentialsOf({ proxy: { commonName: "p", config } }, requestOf(...lines)).frontProxy?.user, expected));
+    assert.deepEqual(readCredentials({ proxy: { commonName: "p", config } }, requestOf(...lines)).frontProxy?.user, expected));
 
 proxied([], undefined);
 proxied([["X-Remote-Group", "system:masters"]], undefined);
@@ -91,4 +91,4 @@ proxied(
   { name: "jürgen", groups: ["a,system:masters", "b"], uid: "7", extra: JSON.parse('{"example.com/key":["1"],"__proto__":["2"]}') },
 );
 test("only a front proxy may name a user in its headers", () =>
-  assert.equal(credentialsOf({}, requestOf(["X-Remote-User", "jane"])).frontProxy, undefined));
+  assert.equal(readCredentials({}, requestOf(["X-Remote-User", "jane"])).frontProxy, undefined));

@@ -3,7 +3,7 @@ import type { TLSSocket } from "node:tls";
 import { isNonEmpty } from "@flotilla/base";
 import { headerValues, pairs, proxiedUser, type RawHeaders, type RequestHeaderConfig, unescapeKey } from "../authn/request-header.ts";
 import type { Credentials } from "../request/call.ts";
-import { certificatesOf, chainOf, isIssuedBy } from "../tls/ca-bundle.ts";
+import { getChain, isIssuedBy, parseCertificates } from "../tls/ca-bundle.ts";
 
 /** The identity in the certificate of a connection. It applies to all requests of the connection. */
 export type CertificateCredentials = Pick<Credentials, "certificate" | "badCertificate"> & {
@@ -18,7 +18,7 @@ type Holder = { [KEY]?: CertificateCredentials };
  * Returns the identity in the connection's certificate. It is read once per connection and then cached on the socket. This works
  * for HTTP/2 too: there, `socket` is a proxy by Node, but it passes this property on to the real socket.
  */
-export function certificateOf(socket: TLSSocket): CertificateCredentials {
+export function getCertificateCredentials(socket: TLSSocket): CertificateCredentials {
   const holder = socket as Holder;
   holder[KEY] ??= readCertificate(socket);
   return holder[KEY];
@@ -30,8 +30,8 @@ export function certificateOf(socket: TLSSocket): CertificateCredentials {
  */
 export function identify(socket: TLSSocket, clientCa: string | undefined, config: RequestHeaderConfig): void {
   if (config.clientCa === undefined || !socket.authorized) return;
-  const chain = chainOf(socket);
-  const isSignedBy = (bundle: string | undefined) => bundle !== undefined && isIssuedBy(chain, certificatesOf(bundle));
+  const chain = getChain(socket);
+  const isSignedBy = (bundle: string | undefined) => bundle !== undefined && isIssuedBy(chain, parseCertificates(bundle));
   const peer = readCertificate(socket);
   const { commonName } = peer.certificate ?? {};
   (socket as Holder)[KEY] = {
@@ -44,7 +44,7 @@ function readCertificate(socket: TLSSocket): CertificateCredentials {
   const peer = socket.getPeerCertificate?.();
   if (!peer || Object.keys(peer).length === 0) return {};
   if (!socket.authorized) return { badCertificate: true };
-  const credentials = subjectOf(peer.subject as Subject, peer.fingerprint256);
+  const credentials = parseSubject(peer.subject as Subject, peer.fingerprint256);
   const notAfterMs = Date.parse(peer.valid_to);
   if (credentials.certificate && !Number.isNaN(notAfterMs)) credentials.certificate.notAfterMs = notAfterMs;
   return credentials;
@@ -59,7 +59,7 @@ const UID = "1.3.6.1.4.1.57683.2";
  * Returns the certificate's CN as the user, and each O as a group.
  * @param fingerprint the certificate's SHA-256, with a colon between the bytes
  */
-export function subjectOf(subject: Subject, fingerprint: string): CertificateCredentials {
+export function parseSubject(subject: Subject, fingerprint: string): CertificateCredentials {
   const [commonName = ""] = [subject["CN"] ?? []].flat();
   const uids = [subject[UID] ?? []].flat();
   if (commonName === "" || uids.length > 1 || uids[0] === "") return { badCertificate: true };
@@ -73,7 +73,7 @@ export function subjectOf(subject: Subject, fingerprint: string): CertificateCre
   };
 }
 
-export function credentialsOf(
+export function readCredentials(
   { proxy, ...certificate }: CertificateCredentials,
   { headers, rawHeaders }: Pick<IncomingMessage, "headers" | "rawHeaders">,
 ): Credentials {
@@ -82,14 +82,14 @@ export function credentialsOf(
   return {
     ...certificate,
     ...protocolToken(headers),
-    ...bearerOf(headers.authorization),
+    ...parseBearerToken(headers.authorization),
     ...(proxy && user ? { frontProxy: { commonName: proxy.commonName, user } } : {}),
     ...(impersonate ? { impersonate } : {}),
   };
 }
 
 /** Returns the bearer token of an Authorization header, or an empty object if there is none. */
-export function bearerOf(authorization: string | undefined): Pick<Credentials, "bearerToken"> {
+export function parseBearerToken(authorization: string | undefined): Pick<Credentials, "bearerToken"> {
   const [, token] = /^Bearer\s+(\S+)\s*$/i.exec(authorization ?? "") ?? [];
   return token ? { bearerToken: token } : {};
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { applyDefaults, builtinDefinitions, decodeBody, isApiError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
-import { type StructType, structOf } from "@flotilla/api/schema/schema.ts";
+import { getStruct, type StructType } from "@flotilla/api/schema/schema.ts";
 import { parseAllDocuments } from "yaml";
 import { fieldPaths, withValueAt } from "../admission/testing/malformed-values.ts";
 import { encodeForStorage, entryOfStored } from "../storage/entry.ts";
@@ -34,7 +34,7 @@ test("an object with an extreme value in any field can be listed in every format
     .all()
     .filter(({ verbs }) => verbs.includes("list"))) {
     const sample = { ...samples.find(({ kind }) => kind === definition.kind), apiVersion: undefined, metadata: { name: "x" } };
-    for (const path of fieldPaths(structOf(definition.schema), seen)) {
+    for (const path of fieldPaths(getStruct(definition.schema), seen)) {
       for (const value of [...NUMBERS, ...TEXTS, ...CONTAINERS]) {
         const object = decode(definition, withValueAt(sample, path, value));
         if (!object) continue;

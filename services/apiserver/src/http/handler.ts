@@ -8,10 +8,10 @@ import { NoSuchPathError } from "../request/errors.ts";
 import { type Format, negotiate } from "../request/negotiate.ts";
 import type { Reply, StreamResponse } from "../request/reply.ts";
 import { isLongRunning } from "../request/request-info.ts";
-import { callOf, Disconnection } from "./call.ts";
+import { createHttpCall, Disconnection } from "./call.ts";
 import type { RequestMetrics } from "./metrics.ts";
 import { hasProtobuf, render, renderStatus } from "./render.ts";
-import { send, statusHeaders, statusOf, warningHeaders } from "./respond.ts";
+import { send, statusHeaders, toStatus, warningHeaders } from "./respond.ts";
 import { writeWatch } from "./watch-writer.ts";
 import { acceptWebSocket, isWebSocketUpgrade } from "./websocket-response.ts";
 
@@ -72,7 +72,7 @@ export class HttpHandler {
     const disconnection = new Disconnection();
     response.on("close", () => disconnection.signalDisconnect());
     response.on("error", () => {});
-    const call = callOf(request, disconnection, this.deps);
+    const call = createHttpCall(request, disconnection, this.deps);
     if (!call) return badRequest(request, response);
     this.maybeGoAway(request, response);
     const done = metrics.begin(call.info, call);
@@ -87,7 +87,7 @@ export class HttpHandler {
       await this.reply(request, response, call, reply);
       done(response.statusCode);
     } catch (error) {
-      const status = statusOf(error, log);
+      const status = toStatus(error, log);
       done(status.code);
       if (response.headersSent) response.destroy();
       else {
@@ -134,7 +134,7 @@ export class HttpHandler {
     socket.on("close", () => disconnection.signalDisconnect());
     socket.on("error", () => disconnection.signalDisconnect());
     try {
-      const call = callOf(request, disconnection, this.deps);
+      const call = createHttpCall(request, disconnection, this.deps);
       if (!call) throw apiError("BadRequest", "malformed request target");
       const reply = await this.handler(call);
       if (reply.type === "upgrade") await reply.handle(request, socket, head);
@@ -146,7 +146,7 @@ export class HttpHandler {
         await this.watch(await acceptWebSocket(request, socket, head, "lines"), call, reply, format);
       } else throw apiError("BadRequest", "this path does not take an upgrade");
     } catch (error) {
-      const status = statusOf(error, this.deps.log);
+      const status = toStatus(error, this.deps.log);
       const body = jsonText(status);
       socket.end(
         `HTTP/1.1 ${status.code} ${status.reason ?? "Error"}\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,

@@ -1,11 +1,11 @@
 import {
   apiError,
   encodeProtobuf,
+  getProtobufSchema,
   jsonText,
   type KubeObject,
   PROTOBUF_MEDIA_TYPE,
   partialObject,
-  protobufSchemaOf,
   type ResourceDefinition,
   type Status,
   type Table,
@@ -37,7 +37,7 @@ const LIST_END = Buffer.from("]}\n");
 export async function render(reply: Extract<Reply, { type: "object" | "list" }>, options: RenderOptions): Promise<Rendered> {
   const { format } = options;
   if (format.media === "yaml") return { contentType: "application/yaml", body: Buffer.from(await yamlText(objectOf(reply, options))) };
-  if (format.media === "protobuf") return { contentType: PROTOBUF_MEDIA_TYPE, body: protobufOf(objectOf(reply, options)) };
+  if (format.media === "protobuf") return { contentType: PROTOBUF_MEDIA_TYPE, body: renderProtobuf(objectOf(reply, options)) };
   return { contentType: "application/json", body: jsonOf(reply, options) };
 }
 
@@ -45,17 +45,17 @@ export async function render(reply: Extract<Reply, { type: "object" | "list" }>,
 export function hasProtobuf(reply: Extract<Reply, { type: "object" | "list" | "watch" }>): boolean {
   // A stored object has the kind of its definition, so the object itself needn't be read.
   const { definition } = reply;
-  if (reply.type === "object" && !(reply.entry && definition)) return protobufSchemaOf(reply.object) !== undefined;
+  if (reply.type === "object" && !(reply.entry && definition)) return getProtobufSchema(reply.object) !== undefined;
   // A custom kind may be named like a built-in one, without having its fields.
   return (
     definition !== undefined &&
     !definition.custom &&
-    protobufSchemaOf({ apiVersion: apiVersionOf(definition), kind: definition.kind }) !== undefined
+    getProtobufSchema({ apiVersion: getApiVersion(definition), kind: definition.kind }) !== undefined
   );
 }
 
-export function protobufOf(object: { apiVersion?: string; kind?: string }): Buffer {
-  const schema = protobufSchemaOf(object);
+export function renderProtobuf(object: { apiVersion?: string; kind?: string }): Buffer {
+  const schema = getProtobufSchema(object);
   assert(schema, `${object.apiVersion} ${object.kind} has a protobuf form`);
   const bytes = encodeProtobuf(schema, object);
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -64,7 +64,7 @@ export function protobufOf(object: { apiVersion?: string; kind?: string }): Buff
 /** Formats a Status as protobuf if the client prefers that, and as JSON otherwise. An unknown Accept header is not an error here. */
 export function renderStatus(status: Status, accept: string | undefined): Rendered {
   const wantsProtobuf = (accept ?? "").trimStart().startsWith(PROTOBUF_MEDIA_TYPE);
-  if (wantsProtobuf) return { contentType: PROTOBUF_MEDIA_TYPE, body: protobufOf(status) };
+  if (wantsProtobuf) return { contentType: PROTOBUF_MEDIA_TYPE, body: renderProtobuf(status) };
   return { contentType: "application/json", body: Buffer.from(`${jsonText(status)}\n`) };
 }
 
@@ -81,7 +81,7 @@ function objectOf(reply: Extract<Reply, { type: "object" | "list" }>, options: R
   const { definition } = reply;
   const objects = reply.type === "list" ? reply.entries.map((entry) => entry.object) : [reply.object as KubeObject];
   if (definition && options.format.as === "table")
-    return tableOf(definition, objects, options, reply.type === "list" ? reply.metadata : undefined);
+    return buildTable(definition, objects, options, reply.type === "list" ? reply.metadata : undefined);
   if (definition && options.format.as !== "object") {
     const partials = objects.map((object) => partialObject(definition, object, options.format.version));
     if (reply.type === "object") return partials[0]!;
@@ -95,10 +95,10 @@ function objectOf(reply: Extract<Reply, { type: "object" | "list" }>, options: R
   }
   if (reply.type === "object") return reply.object;
   const items = objects.map((object) => itemOf(reply.definition, object));
-  return { kind: reply.definition.listKind, apiVersion: apiVersionOf(reply.definition), metadata: reply.metadata, items };
+  return { kind: reply.definition.listKind, apiVersion: getApiVersion(reply.definition), metadata: reply.metadata, items };
 }
 
-export function tableOf(
+export function buildTable(
   def: ResourceDefinition,
   objects: readonly KubeObject[],
   options: RenderOptions,
@@ -119,15 +119,15 @@ export function tableOf(
   });
 }
 
-export const apiVersionOf = (def: ResourceDefinition): string => (def.group === "" ? def.version : `${def.group}/${def.version}`);
+export const getApiVersion = (def: ResourceDefinition): string => (def.group === "" ? def.version : `${def.group}/${def.version}`);
 
 function listJson(def: ResourceDefinition, entries: readonly StoredObject[], metadata: ListMetadata): Buffer {
   // Lists of custom resources always have this field, as upstream's.
   const listMeta = def.custom ? { continue: "", ...metadata } : metadata;
-  const head = JSON.stringify({ kind: def.listKind, apiVersion: apiVersionOf(def), metadata: listMeta });
+  const head = JSON.stringify({ kind: def.listKind, apiVersion: getApiVersion(def), metadata: listMeta });
   const start = Buffer.from(`${head.slice(0, -1)},"items":[`);
   // This server writes kind and apiVersion first, so they can be cut off without parsing the object.
-  const opening = Buffer.from(def.custom ? "{" : `{"kind":"${def.kind}","apiVersion":"${apiVersionOf(def)}",`);
+  const opening = Buffer.from(def.custom ? "{" : `{"kind":"${def.kind}","apiVersion":"${getApiVersion(def)}",`);
   const texts = entries.map((entry) => {
     if (startsWith(entry.json, opening)) return entry.json;
     return Buffer.concat([opening, Buffer.from(jsonText(itemOf(def, entry.object))).subarray(1)]);

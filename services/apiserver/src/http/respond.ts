@@ -43,7 +43,7 @@ export async function send(
 }
 
 /** Returns the Status for any thrown error. An error that isn't an ApiError is a bug, so it is logged. */
-export function statusOf(error: unknown, log: Logger): Status {
+export function toStatus(error: unknown, log: Logger): Status {
   if (error instanceof ApiError) return error.status;
   const { code, details, message } = error as { code?: number; details?: string; message?: string };
   // gRPC's UNAVAILABLE and DEADLINE_EXCEEDED mean that etcd is unreachable. This isn't a bug, and the client may retry.

@@ -8,7 +8,7 @@ import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
 import { rejectionLog } from "../tls/rejection-log.ts";
-import { certificateOf, identify } from "./credentials.ts";
+import { getCertificateCredentials, identify } from "./credentials.ts";
 import { HttpHandler, type HttpHandlerConfig, type HttpHandlerDeps } from "./handler.ts";
 
 export interface HttpConfig extends HttpHandlerConfig {
@@ -62,7 +62,7 @@ export async function startHttp(
   server.on("secureConnection", (socket) => {
     sockets.add(socket);
     identify(socket, certificates.current.ca, config.requestHeader);
-    if (!socket.authorized && certificateOf(socket).badCertificate) logRejected(String(socket.authorizationError));
+    if (!socket.authorized && getCertificateCredentials(socket).badCertificate) logRejected(String(socket.authorizationError));
     socket.setNoDelay(true);
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => {});

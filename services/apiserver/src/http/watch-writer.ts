@@ -9,7 +9,7 @@ import {
 } from "@flotilla/api";
 import type { Format } from "../request/negotiate.ts";
 import type { EventType, StoredObject, StreamResponse, WatchSink, WatchSource } from "../request/reply.ts";
-import { apiVersionOf, protobufOf, tableOf } from "./render.ts";
+import { buildTable, getApiVersion, renderProtobuf } from "./render.ts";
 
 /**
  * If more bytes than this wait to be sent, the client is disconnected.
@@ -89,7 +89,7 @@ class ResponseSink implements WatchSink {
 
   bookmark(revision: number, initial: boolean): void {
     const metadata = { resourceVersion: String(revision), ...(initial ? { annotations: INITIAL_EVENTS_END } : {}) };
-    const object = { kind: this.def.kind, apiVersion: apiVersionOf(this.def), metadata };
+    const object = { kind: this.def.kind, apiVersion: getApiVersion(this.def), metadata };
     const { as, version } = this.options.format;
     if (as === "table") this.send("BOOKMARK", this.table([object], initial));
     else this.send("BOOKMARK", as === "object" ? object : partialObject(this.def, object, version));
@@ -125,7 +125,7 @@ class ResponseSink implements WatchSink {
   private table(objects: KubeObject[], annotated = false): object {
     const { format, now } = this.options;
     const includeObject = annotated && this.options.includeObject === "None" ? "Metadata" : this.options.includeObject;
-    const table = tableOf(this.def, objects, { format, includeObject, nowMs: now() }, undefined, this.headersSent);
+    const table = buildTable(this.def, objects, { format, includeObject, nowMs: now() }, undefined, this.headersSent);
     this.headersSent = true;
     return table;
   }
@@ -143,4 +143,4 @@ function joined(parts: readonly Buffer[]): Buffer {
   return bytes;
 }
 
-const frame = (type: string, object: object): Buffer => Buffer.from(watchFrame(type, protobufOf(object)));
+const frame = (type: string, object: object): Buffer => Buffer.from(watchFrame(type, renderProtobuf(object)));

@@ -7,7 +7,7 @@ import { createClusterCas, issue, issueAdmin, issueControlPlane, issueFrontProxy
 import { systemRandom } from "@flotilla/process";
 import { freePorts, until } from "@flotilla/testing";
 import { FAST_STARTUP_ENV, kubectl, kubectlVersions } from "@flotilla/testing/clients.ts";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 import { Caller } from "./caller.ts";
 
 /** How long an API server may take to start. A busy host may need more than a minute. */
@@ -72,7 +72,7 @@ export class Harness {
     const peer = `http://127.0.0.1:${this.ports[1]}`;
     const command = this.options.store === "etcd" ? "etcd" : process.execPath;
     this.etcd = this.spawn("etcd", command, [
-      ...(this.options.store === "etcd" ? [] : [programOf("etcd")]),
+      ...(this.options.store === "etcd" ? [] : [getProgram("etcd")]),
       "--name=m",
       `--data-dir=${join(this.dir, "data")}`,
       `--listen-client-urls=${store}`,
@@ -100,7 +100,7 @@ export class Harness {
   startReplica(replica: number): ChildProcess {
     const file = (name: string) => join(this.dir, name);
     const child = this.spawn(`apiserver-${replica}`, process.execPath, [
-      programOf("apiserver"),
+      getProgram("apiserver"),
       `--etcd-servers=http://127.0.0.1:${this.ports[0]}`,
       "--bind-address=127.0.0.1",
       `--advertise-address=127.0.0.${replica + 1}`,
@@ -129,7 +129,7 @@ export class Harness {
     const clusters = config.clusters.map(({ name, cluster }) => ({ name, cluster: { ...cluster, extensions } }));
     writeFileSync(file, JSON.stringify({ ...config, clusters, "current-context": "manager-0" }));
     return this.spawn("controller-manager", process.execPath, [
-      programOf("controller-manager"),
+      getProgram("controller-manager"),
       `--kubeconfig=${file}`,
       "--secure-port=0",
       "--leader-elect=false",

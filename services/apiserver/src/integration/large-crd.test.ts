@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MEDIA, mapOf, type Request, times } from "./cost/input.ts";
+import { buildMap, MEDIA, type Request, times } from "./cost/input.ts";
 import { measure } from "./cost/measure.ts";
 
 const CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
@@ -30,7 +30,7 @@ function yamlOf(value: unknown, indent = ""): string {
 
 test("the patterns of a CustomResourceDefinition have a common limit, in which equal ones count once", async () => {
   const codeOf = async (pattern: (index: number) => string) => {
-    const body = JSON.stringify(crdOf(mapOf(200, (index) => ({ type: "string", pattern: pattern(index) }))));
+    const body = JSON.stringify(crdOf(buildMap(200, (index) => ({ type: "string", pattern: pattern(index) }))));
     return (await send({ method: "POST", uri: CRDS, body })).code;
   };
   assert.equal(await codeOf((index) => `${index}.{1000}`), 413);
@@ -40,7 +40,7 @@ test("the patterns of a CustomResourceDefinition have a common limit, in which e
 test("a CustomResourceDefinition of 1.4 MB can be created and applied, as JSON and as YAML", async () => {
   const description = times(4, () => "Selects the key of a Secret in the same namespace.").join(" ");
   const field = () => ({ type: "string", description, pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" });
-  const crd = crdOf(mapOf(240, () => ({ type: "object", description, properties: mapOf(20, field) })));
+  const crd = crdOf(buildMap(240, () => ({ type: "object", description, properties: buildMap(20, field) })));
   const apply = { method: "PATCH", uri: `${CRDS}/as.example.org?fieldManager=test`, contentType: MEDIA.apply };
   const json = JSON.stringify(crd);
   const yaml = yamlOf(crd);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import { classify, type RecordedCase, stepsOf, urlsOf } from "./differential/cases.ts";
+import { buildSteps, classify, getUrls, type RecordedCase } from "./differential/cases.ts";
 import { Client } from "./differential/client.ts";
 import type { ApiResponse } from "./differential/compare.ts";
 import { customObjects, define } from "./differential/definitions.ts";
@@ -42,8 +42,8 @@ describe("responses of upstream's kube-apiserver to the same requests", () => {
         const name = `x${index}`;
         let reply: ApiResponse | undefined;
         const runner = new CaseRunner(client);
-        for (const step of stepsOf(recorded, resource, name)) reply = await runner.send(step);
-        for (const url of urlsOf(recorded, resource, name)) await client.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
+        for (const step of buildSteps(recorded, resource, name)) reply = await runner.send(step);
+        for (const url of getUrls(recorded, resource, name)) await client.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
         // The name of the object is part of some responses.
         const renamed = JSON.parse(JSON.stringify(recorded.upstream).replaceAll("<name>", name)) as ApiResponse;
         const { differences } = classify(renamed, reply!);

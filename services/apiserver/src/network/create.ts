@@ -3,7 +3,7 @@ import type { BaseDeps } from "@flotilla/process";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { numberRecords } from "./allocation-records.ts";
 import { Allocator } from "./allocator.ts";
-import { familiesOf } from "./ip-families.ts";
+import { getFamilies } from "./ip-families.ts";
 import { ServiceAddresses } from "./service-addresses.ts";
 import type { ServiceNetwork } from "./service-hook.ts";
 
@@ -23,7 +23,7 @@ export function createServiceNetwork(
 ): ServiceNetwork {
   const reserved = Math.min(MAX_RESERVED_PORTS, Math.floor((nodePorts.last - nodePorts.first) / 32));
   return {
-    families: familiesOf(serviceCidrs),
+    families: getFamilies(serviceCidrs),
     addresses: new ServiceAddresses({ store, clock, random }),
     ports: new Allocator(store, random, numberRecords("node-ports"), { ...nodePorts, reserved }),
   };

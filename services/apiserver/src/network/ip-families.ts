@@ -1,6 +1,6 @@
 /** The IP families of Services, in clusters with one family or with both (KEP-563; upstream: initIPFamilyFields). */
 import { cloneJson, type FieldErrors, isHeadless, jsonEqual, needsClusterIp, type ResourceDefinition, type Service } from "@flotilla/api";
-import { familyOf, type IpFamily, type IpRange } from "@flotilla/base";
+import { getIpFamily, type IpFamily, type IpRange } from "@flotilla/base";
 
 type Spec = NonNullable<Service["spec"]>;
 
@@ -8,7 +8,7 @@ type Spec = NonNullable<Service["spec"]>;
 export type ClusterFamilies = readonly IpFamily[];
 
 /** @param serviceRanges the values of --service-cluster-ip-range */
-export const familiesOf = (serviceRanges: readonly IpRange[]): ClusterFamilies =>
+export const getFamilies = (serviceRanges: readonly IpRange[]): ClusterFamilies =>
   serviceRanges.map(({ bits }) => (bits === 32 ? "IPv4" : "IPv6"));
 
 /** Returns whether a headless Service has no selector. Its owner chooses the endpoints, so any IP family is allowed. */
@@ -106,7 +106,7 @@ function requireSecondary(spec: Spec, before: Spec, errors: FieldErrors): void {
 function inferFamilies(spec: Spec, configured: ClusterFamilies, errors: FieldErrors): void {
   const { clusterIPs = [], ipFamilies = [] } = spec;
   if (isHeadless(spec)) return;
-  const inferred = clusterIPs.slice(ipFamilies.length).map(familyOf);
+  const inferred = clusterIPs.slice(ipFamilies.length).map(getIpFamily);
   inferred.forEach((family, index) => {
     if (configured.includes(family)) return;
     errors.invalid(`spec.clusterIPs[${ipFamilies.length + index}]`, clusterIPs, `${family} is not configured on this cluster`);

@@ -4,8 +4,8 @@ import { Reconciler } from "@flotilla/controller";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
 import type { AuxiliaryWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
-import { addressesOf, MANAGED_BY, MANAGER, serviceOf } from "./service-addresses.ts";
-import { portsOf, type ServiceNetwork } from "./service-hook.ts";
+import { getService, listIpAddressNames, MANAGED_BY, MANAGER } from "./service-addresses.ts";
+import { getNodePorts, type ServiceNetwork } from "./service-hook.ts";
 
 /**
  * Servers of earlier versions write the record before its Service, and they may run concurrently with this one during an upgrade.
@@ -40,8 +40,8 @@ const addressKind = ({ addresses }: ServiceNetwork): Kind => ({
   name: "address",
   resource: "ipaddresses",
   prefix: resourcePrefix("ipaddresses"),
-  allocationsOf: addressesOf,
-  ownerOf: serviceOf,
+  allocationsOf: listIpAddressNames,
+  ownerOf: getService,
   isManaged: ({ metadata }) => metadata.labels?.[MANAGED_BY] === MANAGER,
   claim: (address, owner) => addresses.claim(address, owner),
   release: (address, owner) => addresses.release(address, owner),
@@ -51,7 +51,7 @@ const portKind = ({ ports }: ServiceNetwork): Kind => ({
   name: "port",
   resource: "allocations",
   prefix: resourcePrefix("allocations", "node-ports"),
-  allocationsOf: (service) => portsOf(service).map(String),
+  allocationsOf: (service) => getNodePorts(service).map(String),
   ownerOf: (record) => record["owner"] as string | undefined,
   isManaged: () => true,
   claim: (port, owner) => ports.claim(Number(port), owner),

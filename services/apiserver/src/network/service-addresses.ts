@@ -2,8 +2,9 @@ import { type IPAddress, isConditionTrue, type KubeObject, type Service, type Se
 import {
   addressAt,
   type Clock,
-  familyOf,
+  countAddresses,
   formatIp,
+  getIpFamily,
   type IpFamily,
   type IpRange,
   parseCidr,
@@ -11,7 +12,6 @@ import {
   type Random,
   rangeIncludes,
   rfc3339,
-  sizeOf,
   uuid,
 } from "@flotilla/base";
 import { cachedObjects } from "../storage/cached.ts";
@@ -82,7 +82,7 @@ export class ServiceAddresses {
   /** Returns the ready range that contains an address for Services, and the address's position in it. */
   private positionOf(address: string): { range: IpRange; offset: bigint } | undefined {
     const ip = parseIp(address);
-    const range = ip && this.ranges(familyOf(address)).find((each) => rangeIncludes(each, ip));
+    const range = ip && this.ranges(getIpFamily(address)).find((each) => rangeIncludes(each, ip));
     if (!range) return undefined;
     const offset = ip.value - range.address;
     return offset === 0n || offset > lastOf(range) ? undefined : { range, offset };
@@ -92,7 +92,7 @@ export class ServiceAddresses {
   private ranges(family: IpFamily): IpRange[] {
     const ready = cachedObjects(this.deps.store, "servicecidrs").filter(isReady);
     return ready.flatMap(({ spec }) =>
-      (spec?.cidrs ?? []).filter((cidr) => familyOf(cidr) === family).flatMap((cidr) => parseCidr(cidr) ?? []),
+      (spec?.cidrs ?? []).filter((cidr) => getIpFamily(cidr) === family).flatMap((cidr) => parseCidr(cidr) ?? []),
     );
   }
 
@@ -120,7 +120,7 @@ export class ServiceAddresses {
         name: address,
         uid: uuid(this.deps.random),
         creationTimestamp: rfc3339(this.deps.clock.now()),
-        labels: { "ipaddress.kubernetes.io/ip-family": familyOf(address), [MANAGED_BY]: MANAGER },
+        labels: { "ipaddress.kubernetes.io/ip-family": getIpFamily(address), [MANAGED_BY]: MANAGER },
       },
       spec: { parentRef: { resource: "services", namespace, name } },
     };
@@ -128,7 +128,7 @@ export class ServiceAddresses {
 }
 
 /** The last address of an IPv4 CIDR is the broadcast address, and the first of every CIDR is the network address. */
-const lastOf = (range: IpRange): bigint => sizeOf(range) - (range.bits === 32 ? 2n : 1n);
+const lastOf = (range: IpRange): bigint => countAddresses(range) - (range.bits === 32 ? 2n : 1n);
 
 /** Returns the canonical form of an address, which is the name of its IPAddress. */
 const canonical = (address: string): string => {
@@ -137,18 +137,18 @@ const canonical = (address: string): string => {
 };
 
 /** Returns the names of the IPAddresses that belong to a Service. */
-export function addressesOf(service: KubeObject): string[] {
+export function listIpAddressNames(service: KubeObject): string[] {
   const { clusterIP, clusterIPs = clusterIP ? [clusterIP] : [] } = (service as Service).spec ?? {};
   return clusterIPs.filter((address) => address !== "None" && address !== "").map(canonical);
 }
 
 /** Returns "namespace/name" of the Service that owns the address, or undefined if the owner isn't a Service. */
-export function serviceOf(object: KubeObject): string | undefined {
+export function getService(object: KubeObject): string | undefined {
   const { group, resource, namespace, name } = (object as IPAddress).spec?.parentRef ?? {};
   return !group && resource === "services" ? `${namespace}/${name}` : undefined;
 }
 
-const IP_ADDRESSES = { resource: "ipaddresses", ownerOf: serviceOf };
+const IP_ADDRESSES = { resource: "ipaddresses", ownerOf: getService };
 
 /** A ServiceCIDR without a Ready condition counts as ready, since the controller that writes the condition may not run yet. */
 function isReady({ metadata, status }: ServiceCIDR): boolean {

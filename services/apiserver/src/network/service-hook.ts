@@ -16,7 +16,7 @@ import type { StoreHook } from "../storage/hooks.ts";
 import type { Allocator } from "./allocator.ts";
 import { dryRunReservations } from "./dry-run.ts";
 import { type ClusterFamilies, initIpFamilies, sameFamilies } from "./ip-families.ts";
-import { addressesOf, type ServiceAddresses } from "./service-addresses.ts";
+import { listIpAddressNames, type ServiceAddresses } from "./service-addresses.ts";
 
 export interface ServiceNetwork {
   families: ClusterFamilies;
@@ -188,10 +188,10 @@ interface Allocations {
   ports: number[];
 }
 
-const allocationsOf = (service: KubeObject): Allocations => ({ addresses: addressesOf(service), ports: portsOf(service) });
+const allocationsOf = (service: KubeObject): Allocations => ({ addresses: listIpAddressNames(service), ports: getNodePorts(service) });
 
 /** Returns the node ports of a Service, including the one for health checks. */
-export function portsOf(service: KubeObject): number[] {
+export function getNodePorts(service: KubeObject): number[] {
   const { spec } = service as Service;
   const ports = [...(spec?.ports ?? []).map(({ nodePort }) => nodePort), spec?.healthCheckNodePort];
   return [...new Set(ports.filter((port): port is number => port !== undefined && port !== 0))];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
 import type { Call } from "../request/call.ts";
-import { integerOf, writeOptions } from "./options.ts";
+import { readInteger, writeOptions } from "./options.ts";
 
 const call = (verb: string, query: string) => ({ info: { verb }, query: new URLSearchParams(query), userAgent: "curl/8" }) as Call;
 const actual = (run: () => unknown): string => {
@@ -44,7 +44,7 @@ const integers: [text: string, expected: string][] = [
 for (const [text, expected] of integers) {
   test(`limit=${text}`, () =>
     assert.equal(
-      actual(() => integerOf(new URLSearchParams({ limit: text }), "limit")),
+      actual(() => readInteger(new URLSearchParams({ limit: text }), "limit")),
       expected,
     ));
 }

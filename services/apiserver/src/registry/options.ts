@@ -69,7 +69,7 @@ function managerOf(userAgent: string): string {
 }
 
 /** Reads an integer from the query. @throws ApiError BadRequest with Go's error message */
-export function integerOf(query: URLSearchParams, name: string): number | undefined {
+export function readInteger(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
   const wrong = (why: string) => apiError("BadRequest", `strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`);

@@ -6,7 +6,7 @@ import type { RequestInfo } from "./request-info.ts";
 type Named = Pick<ResourceDefinition, "group" | "resource">;
 
 /** Returns a resource's name for error messages, such as "pods" or "deployments.apps". */
-export const qualified = ({ group, resource }: Named): string => (group === "" ? resource : `${resource}.${group}`);
+export const formatQualifiedName = ({ group, resource }: Named): string => (group === "" ? resource : `${resource}.${group}`);
 
 const details = ({ group, resource }: Named, name: string) => ({
   ...(name === "" ? {} : { name }),
@@ -15,16 +15,16 @@ const details = ({ group, resource }: Named, name: string) => ({
 });
 
 export const notFound = (def: Named, name: string): ApiError =>
-  apiError("NotFound", `${qualified(def)} ${JSON.stringify(name)} not found`, details(def, name));
+  apiError("NotFound", `${formatQualifiedName(def)} ${JSON.stringify(name)} not found`, details(def, name));
 
 export const alreadyExists = (def: Named, name: string): ApiError =>
-  apiError("AlreadyExists", `${qualified(def)} ${JSON.stringify(name)} already exists`, details(def, name));
+  apiError("AlreadyExists", `${formatQualifiedName(def)} ${JSON.stringify(name)} already exists`, details(def, name));
 
 export const conflict = (def: Named, name: string, why: string): ApiError =>
-  apiError("Conflict", `Operation cannot be fulfilled on ${qualified(def)} ${JSON.stringify(name)}: ${why}`, details(def, name));
+  apiError("Conflict", `Operation cannot be fulfilled on ${formatQualifiedName(def)} ${JSON.stringify(name)}: ${why}`, details(def, name));
 
 /** Describes that an object has another UID or version than the client expects. */
-export const unexpected = (field: "UID" | "ResourceVersion", expected: string, actual: string): string =>
+export const describeMismatch = (field: "UID" | "ResourceVersion", expected: string, actual: string): string =>
   `Precondition failed: ${field} in precondition: ${expected}, ${field} in object meta: ${actual}`;
 
 /** Returns the conflict for a precondition that upstream checks in its storage layer. @param key the object's etcd key in upstream */
@@ -34,7 +34,11 @@ export const failedPrecondition = (def: Named, name: string, key: string, proble
 export const MODIFIED = "the object has been modified; please apply your changes to the latest version and try again";
 
 export const forbidden = (def: Named, name: string, why: string): ApiError =>
-  apiError("Forbidden", `${qualified(def)}${name === "" ? "" : ` ${JSON.stringify(name)}`} is forbidden: ${why}`, details(def, name));
+  apiError(
+    "Forbidden",
+    `${formatQualifiedName(def)}${name === "" ? "" : ` ${JSON.stringify(name)}`} is forbidden: ${why}`,
+    details(def, name),
+  );
 
 /** Upstream's client error for a name that isn't a valid path segment. */
 export const invalidName = (name: string, problems: readonly string[]): string =>
@@ -72,7 +76,7 @@ export function accessDenied(user: User, info: Omit<RequestInfo, "rest" | "head"
   }
   const resource = info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
   const scope = info.namespace === "" ? " at the cluster scope" : ` in the namespace ${JSON.stringify(info.namespace)}`;
-  const subject = `${qualified(info)}${info.name === "" ? "" : ` ${JSON.stringify(info.name)}`} is forbidden`;
+  const subject = `${formatQualifiedName(info)}${info.name === "" ? "" : ` ${JSON.stringify(info.name)}`} is forbidden`;
   const message = `${subject}: User ${JSON.stringify(user.name)} cannot ${info.verb} resource ${JSON.stringify(resource)} in API group ${JSON.stringify(info.group)}${scope}`;
   return apiError("Forbidden", reason === "" ? message : `${message}: ${reason}`, details(info, info.name));
 }

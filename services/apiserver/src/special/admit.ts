@@ -10,13 +10,13 @@ import {
 import { admissionAttributes } from "../admission/attributes.ts";
 import type { AdmissionAttributes } from "../admission/plugin.ts";
 import { reserving } from "../admission/reservation.ts";
-import { attributesOf } from "../authz/attributes.ts";
+import { buildAttributes } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import { splitProxyPath } from "../proxy/target.ts";
 import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
 import type { WriteOptions } from "../registry/options.ts";
-import { decodeOptionsOf } from "../registry/writes/create.ts";
+import { getDecodeOptions } from "../registry/writes/create.ts";
 import type { Call } from "../request/call.ts";
 import { accessDenied } from "../request/errors.ts";
 import { isTrue } from "../request/request-info.ts";
@@ -66,7 +66,7 @@ export function decodeSubresource(
   body: Uint8Array,
   options: WriteOptions,
 ): KubeObject {
-  const { object, warnings } = decodeAs(kind, body, decodeOptionsOf(call, options));
+  const { object, warnings } = decodeAs(kind, body, getDecodeOptions(call, options));
   call.warnings.push(...warnings);
   checkIdentity(def, object, { namespace: call.info.namespace });
   return object;
@@ -138,7 +138,7 @@ export function connecting(authorizer: Authorizer, kind: string, operation: Oper
     const before = JSON.stringify(object);
     await admitConnection(ctx, call, def, kind, object);
     if (JSON.stringify(object) !== before) writeOptions(object, call.query);
-    const create = { ...attributesOf(call.user, call.info, call.query), verb: "create" };
+    const create = { ...buildAttributes(call.user, call.info, call.query), verb: "create" };
     const decision = authorizer.authorize(create);
     if (!decision.allowed) throw accessDenied(call.user, { ...call.info, verb: "create" }, decision.reason);
     return operation(ctx, call, def);

@@ -13,9 +13,9 @@ import type { ServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
 import type { Call } from "../request/call.ts";
-import { aggregate, conflict, failedPrecondition, unexpected } from "../request/errors.ts";
+import { aggregate, conflict, describeMismatch, failedPrecondition } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
-import { keyOf, upstreamKey } from "../storage/keys.ts";
+import { getStorageKey, upstreamKey } from "../storage/keys.ts";
 import { admitUnstored, decodeSubresource, trackSender } from "./admit.ts";
 
 const BINDING = { schema: "core/v1.Binding", group: "", version: "v1", kind: "Binding" };
@@ -50,7 +50,7 @@ export async function bindPod(ctx: ServerContext, call: Call, def: ResourceDefin
   if (options.dryRun) await ctx.store.waitUntilFresh();
   await modifyStored(ctx, pods, namespace, name, (current) => {
     const unmet = unmetPrecondition(binding, current);
-    if (unmet) throw failedPrecondition(pods, name, upstreamKey(pods, keyOf(pods, namespace, name), options.dryRun), unmet);
+    if (unmet) throw failedPrecondition(pods, name, upstreamKey(pods, getStorageKey(pods, namespace, name), options.dryRun), unmet);
     const pod = current as unknown as Pod; // this resource has only pods
     const problem = bindingProblem(pod);
     if (problem) throw conflict({ group: "", resource: "pods/binding" }, name, problem);
@@ -72,8 +72,8 @@ function nodeOf(binding: KubeObject): string {
 
 /** A binding with a UID or a version is only meant for the pod that has them. */
 function unmetPrecondition({ metadata: { uid, resourceVersion } }: KubeObject, { metadata: pod }: Stored): string | undefined {
-  if (uid && uid !== pod.uid) return unexpected("UID", uid, pod.uid);
+  if (uid && uid !== pod.uid) return describeMismatch("UID", uid, pod.uid);
   if (resourceVersion && resourceVersion !== pod.resourceVersion)
-    return unexpected("ResourceVersion", resourceVersion, pod.resourceVersion);
+    return describeMismatch("ResourceVersion", resourceVersion, pod.resourceVersion);
   return undefined;
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isApiError, type Pod, type PodDisruptionBudget } from "@flotilla/api";
-import { evictionCostOf } from "./budget.ts";
+import { computeEvictionCost } from "./budget.ts";
 
 const NOW_MS = Date.parse("2026-01-02T03:04:05Z");
 const pod = (ready: "True" | "False"): Pod =>
@@ -14,17 +14,17 @@ const budget = (status: object, spec: object = {}, generation = 1): PodDisruptio
   }) as any;
 
 test("an eviction reduces the allowed disruptions, and the last one also changes the condition", () => {
-  const cost = evictionCostOf(budget({ disruptionsAllowed: 1 }), pod("True"), NOW_MS);
+  const cost = computeEvictionCost(budget({ disruptionsAllowed: 1 }), pod("True"), NOW_MS);
   assert.ok(cost.kind === "disruption");
   assert.deepEqual([cost.status.disruptionsAllowed, cost.status.disruptedPods], [0, { a: "2026-01-02T03:04:05Z" }]);
   assert.equal(cost.status.conditions![0]!.reason, "InsufficientPods");
 });
 
 test("evicting an unhealthy pod is free while enough pods are healthy, or if the policy always allows it", () => {
-  assert.equal(evictionCostOf(budget({ disruptionsAllowed: 0, currentHealthy: 2 }), pod("False"), NOW_MS).kind, "free");
+  assert.equal(computeEvictionCost(budget({ disruptionsAllowed: 0, currentHealthy: 2 }), pod("False"), NOW_MS).kind, "free");
   const always = { unhealthyPodEvictionPolicy: "AlwaysAllow" };
-  assert.equal(evictionCostOf(budget({ disruptionsAllowed: 0, currentHealthy: 0 }, always), pod("False"), NOW_MS).kind, "free");
-  assert.throws(() => evictionCostOf(budget({ disruptionsAllowed: 0, currentHealthy: 1 }), pod("False"), NOW_MS), /violate/);
+  assert.equal(computeEvictionCost(budget({ disruptionsAllowed: 0, currentHealthy: 0 }, always), pod("False"), NOW_MS).kind, "free");
+  assert.throws(() => computeEvictionCost(budget({ disruptionsAllowed: 0, currentHealthy: 1 }), pod("False"), NOW_MS), /violate/);
 });
 
 const failed = [{ type: "DisruptionAllowed", status: "False", reason: "SyncFailed", message: "no owner" }];
@@ -52,7 +52,7 @@ const REFUSALS: [name: string, PodDisruptionBudget, code: number, cause: string]
 for (const [name, refusing, code, message] of REFUSALS) {
   test(`rejected: ${name}`, () => {
     assert.throws(
-      () => evictionCostOf(refusing, pod("True"), NOW_MS),
+      () => computeEvictionCost(refusing, pod("True"), NOW_MS),
       (error) => {
         assert.ok(isApiError(error));
         assert.deepEqual([error.code, error.status.details?.causes], [code, [{ reason: "DisruptionBudget", message }]]);

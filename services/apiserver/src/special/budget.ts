@@ -29,7 +29,7 @@ export type EvictionCost = { kind: "free" } | { kind: "disruption"; status: Budg
  * pods.
  * @throws ApiError TooManyRequests; ApiError Forbidden
  */
-export function evictionCostOf(budget: PodDisruptionBudget, pod: Pod, nowMs: number): EvictionCost {
+export function computeEvictionCost(budget: PodDisruptionBudget, pod: Pod, nowMs: number): EvictionCost {
   const { spec, status, metadata } = budget;
   const budgetName = metadata.name!;
   const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0, disruptedPods = {} } = status ?? {};

@@ -26,10 +26,10 @@ import { conflict, MODIFIED } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
 import { type Attempt, compareAndSwap } from "../storage/compare-and-swap.ts";
 import type { Entry } from "../storage/entry.ts";
-import { cacheOf, keyPrefix } from "../storage/keys.ts";
+import { getCache, keyPrefix } from "../storage/keys.ts";
 import { storedBytes } from "../storage/views.ts";
 import { admitUnstored, decodeSubresource } from "./admit.ts";
-import { beingProcessed, evictionCostOf } from "./budget.ts";
+import { beingProcessed, computeEvictionCost } from "./budget.ts";
 
 const EVICTION = { schema: "policy/v1.Eviction", group: "policy", version: "v1", kind: "Eviction", alsoIn: ["policy/v1beta1"] };
 /** Admission runs for the Eviction, not for the resulting deletion. */
@@ -123,13 +123,13 @@ async function permitFor(ctx: ServerContext, namespace: string, pod: Pod, dryRun
   if (pod.metadata.deletionTimestamp || phase === "Succeeded" || phase === "Failed") return "any";
   if (phase === "Pending") return "unchanged";
   const definition = ctx.definitions.get("policy", "v1", "poddisruptionbudgets");
-  const entries = [...cacheOf(ctx, definition).scan(keyPrefix(definition, namespace))];
+  const entries = [...getCache(ctx, definition).scan(keyPrefix(definition, namespace))];
   const [budget, ...more] = entries.filter(({ object }) => covers(object as PodDisruptionBudget, pod));
   if (!budget) return "any";
   if (more.length > 0) throw severalBudgets();
   const spend = async (stored: Entry | undefined): Promise<Attempt<"any" | "unchanged">> => {
     if (!stored) return { result: "any" };
-    const cost = evictionCostOf(stored.object as PodDisruptionBudget, pod, ctx.clock.now());
+    const cost = computeEvictionCost(stored.object as PodDisruptionBudget, pod, ctx.clock.now());
     if (cost.kind === "free" || dryRun) return { result: cost.kind === "free" ? "unchanged" : "any", unchanged: true };
     const bytes = await storedBytes(definition, { ...stored.object, status: cost.status });
     const written = await ctx.store.swap(stored.key, stored.revision, bytes, stored.lease);

@@ -16,7 +16,7 @@ import { NO_LIST } from "../authz/node.ts";
 import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
 import { writeOptions } from "../registry/options.ts";
-import { decodeOptionsOf } from "../registry/writes/create.ts";
+import { getDecodeOptions } from "../registry/writes/create.ts";
 import { dedupOwners } from "../registry/writes/owners.ts";
 import type { Call, User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
@@ -93,7 +93,7 @@ const requiring =
 function review(evaluate: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>, check?: Check): Operation {
   return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const options = writeOptions(call);
-    const { object, warnings } = decodeBody(def, await call.body(), decodeOptionsOf(call, options));
+    const { object, warnings } = decodeBody(def, await call.body(), getDecodeOptions(call, options));
     call.warnings.push(...warnings);
     checkIdentity(def, object, { namespace: call.info.namespace });
     removeSystemFields(object.metadata);

@@ -22,7 +22,12 @@ export interface Binding {
 }
 
 /** Looks up the object to which a token for this service account is to be bound, and for a pod also its node (KEP-4193). */
-export async function bindingOf(ctx: ServerContext, namespace: string, account: string, reference: BoundObjectReference): Promise<Binding> {
+export async function findBinding(
+  ctx: ServerContext,
+  namespace: string,
+  account: string,
+  reference: BoundObjectReference,
+): Promise<Binding> {
   const { kind = "", apiVersion = "", name = "", uid } = reference;
   // Only the group counts. References without one are about the core group, whatever version they name.
   const groupVersion = apiVersion.includes("/") ? apiVersion : `/${apiVersion}`;

@@ -9,7 +9,7 @@ import type { Call } from "../request/call.ts";
 import { conflict } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
 import { admitUnstored, decodeSubresource, trackSender } from "./admit.ts";
-import { type BoundObjectReference, bindingOf } from "./token-binding.ts";
+import { type BoundObjectReference, findBinding } from "./token-binding.ts";
 
 const GROUP = "authentication.k8s.io";
 const TOKEN_REQUEST = { schema: "authentication/v1.TokenRequest", group: GROUP, version: "v1", kind: "TokenRequest" };
@@ -51,7 +51,7 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpirationSecond
       return complete(request, (await getEntry(ctx, def, namespace, name)).object, tokens.audiences, nowMs);
     });
     const { audiences, expirationSeconds: requested } = spec;
-    const binding = spec.boundObjectRef ? await bindingOf(ctx, namespace, name, spec.boundObjectRef) : {};
+    const binding = spec.boundObjectRef ? await findBinding(ctx, namespace, name, spec.boundObjectRef) : {};
     const seconds = maxExpirationSeconds > 0 ? Math.min(requested, maxExpirationSeconds) : requested;
     if (seconds < requested) call.warnings.push(`requested expiration of ${requested} seconds shortened to ${seconds} seconds`);
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));

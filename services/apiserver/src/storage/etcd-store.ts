@@ -7,9 +7,9 @@ import { type Entry, entryOfStored, isSameObject } from "./entry.ts";
 import { EtcdClient, type EtcdConfig } from "./etcd/client.ts";
 import { asExpired, tooLargeVersion } from "./etcd/errors.ts";
 import { Feed } from "./etcd/feed.ts";
-import { changeOf, replay } from "./etcd/history.ts";
+import { replay, toCacheChange } from "./etcd/history.ts";
 import { ReadIndex } from "./etcd/read-index.ts";
-import { currentOf, guarded, prefixEnd, revisionOf, type Step } from "./etcd/requests.ts";
+import { buildGuardedTxn, getCurrentValue, getRevision, prefixEnd, type Step } from "./etcd/requests.ts";
 import { FlushPacer } from "./flush-pacer.ts";
 import { ETCD_PREFIX, resourceOfKey } from "./keys.ts";
 import { WatchCache } from "./watch-cache.ts";
@@ -200,7 +200,7 @@ export class EtcdStore {
         const past = (byResource.get(storageResource) ?? []).filter((change) => change.revision <= known);
         cache.backfillHistory(
           revision,
-          past.map((change) => changeOf(change, (kv) => this.entryOf(kv))),
+          past.map((change) => toCacheChange(change, (kv) => this.entryOf(kv))),
         );
       }
     };
@@ -253,10 +253,10 @@ export class EtcdStore {
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<WriteResult> {
     const sealed = this.seal(key, value);
-    const request = guarded([{ key, revision, value: sealed, lease }, ...auxiliaryWrites.map((one) => this.sealed(one))]);
+    const request = buildGuardedTxn([{ key, revision, value: sealed, lease }, ...auxiliaryWrites.map((one) => this.sealed(one))]);
     const { response, attempts } = await this.measured(revision === 0 ? "create" : "update", key, this.client.txn(request));
-    if (response.succeeded) return { ok: true, entry: this.writtenEntry(key, value, revisionOf(response), lease, revision === 0) };
-    const kv = currentOf(response);
+    if (response.succeeded) return { ok: true, entry: this.writtenEntry(key, value, getRevision(response), lease, revision === 0) };
+    const kv = getCurrentValue(response);
     const current = kv && this.entryOf(kv);
     if (attempts > 1 && kv && current) {
       // An earlier attempt may have succeeded although its response was lost. Then the key already has the new value, or an even newer one
@@ -277,11 +277,11 @@ export class EtcdStore {
     revision: number,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<{ ok: true; revision: number } | { ok: false; current: Entry | undefined }> {
-    const request = guarded([{ key, revision, value: undefined }, ...auxiliaryWrites.map((one) => this.sealed(one))]);
+    const request = buildGuardedTxn([{ key, revision, value: undefined }, ...auxiliaryWrites.map((one) => this.sealed(one))]);
     const { response, attempts } = await this.measured("delete", key, this.client.txn(request));
-    if (response.succeeded) return { ok: true, revision: revisionOf(response) };
-    const current = currentOf(response);
-    if (attempts > 1 && !current) return { ok: true, revision: revisionOf(response) };
+    if (response.succeeded) return { ok: true, revision: getRevision(response) };
+    const current = getCurrentValue(response);
+    if (attempts > 1 && !current) return { ok: true, revision: getRevision(response) };
     return { ok: false, current: current && this.entryOf(current) };
   }
 

@@ -25,7 +25,7 @@ export interface Draft {
 }
 
 /** Runs the hook on a copy of the object, because another attempt to write it has to choose fields such as clusterIP again. */
-export async function draftOf(hook: StoreHook, original: KubeObject, old: KubeObject | undefined, dryRun = false): Promise<Draft> {
+export async function createDraft(hook: StoreHook, original: KubeObject, old: KubeObject | undefined, dryRun = false): Promise<Draft> {
   const object = cloneJson(original);
   if (!dryRun) return { object, auxiliaryWrites: (await hook.beforeWrite?.(object, old)) ?? [] };
   await hook.beforeDryRun?.(object, old);
@@ -36,5 +36,5 @@ export async function draftOf(hook: StoreHook, original: KubeObject, old: KubeOb
 export type StoreHooks = ReadonlyMap<string, StoreHook>;
 
 /** Only built-in kinds have hooks. A custom resource may also be called "services", but it needs no addresses. */
-export const hookOf = (hooks: StoreHooks, def: ResourceDefinition): StoreHook | undefined =>
+export const findHook = (hooks: StoreHooks, def: ResourceDefinition): StoreHook | undefined =>
   def.storage && !def.custom ? hooks.get(def.storage.resource) : undefined;

@@ -12,7 +12,7 @@ export function storageName(def: ResourceDefinition): string {
   return def.custom ? `${group}.${resource}` : resource;
 }
 
-export const cacheOf = ({ store }: { store: { cache(resource: string): WatchCache } }, def: ResourceDefinition): WatchCache =>
+export const getCache = ({ store }: { store: { cache(resource: string): WatchCache } }, def: ResourceDefinition): WatchCache =>
   store.cache(storageName(def));
 
 /** Returns "/registry/pods/default/", or "/registry/pods/" for all namespaces. An object's key is this prefix and its name. */
@@ -28,7 +28,7 @@ export function resourceOfKey(key: string): string {
 export const keyPrefix = (def: ResourceDefinition, namespace: string): string =>
   resourcePrefix(storageName(def), def.namespaced ? namespace : "");
 
-export const keyOf = (def: ResourceDefinition, namespace: string, name: string): string => keyPrefix(def, namespace) + name;
+export const getStorageKey = (def: ResourceDefinition, namespace: string, name: string): string => keyPrefix(def, namespace) + name;
 
 /** Resources whose etcd prefix differs in upstream. */
 const UPSTREAM_PREFIXES: Readonly<Record<string, string>> = {

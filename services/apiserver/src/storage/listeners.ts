@@ -1,6 +1,6 @@
 import { getOrInsert } from "@flotilla/base";
 import type { Entry } from "./entry.ts";
-import { nodeNameOf } from "./value-index.ts";
+import { getNodeName } from "./value-index.ts";
 
 /** The only objects that a listener needs to hear about: the one with this key, or those that are or were bound to this node. */
 export type Scope = { key: string } | { nodeName: string };
@@ -43,7 +43,7 @@ export class Listeners<L> {
 
   private nodesOf(entry: Entry, previous: Entry | undefined): string[] {
     try {
-      const [now, before] = [nodeNameOf(entry), nodeNameOf(previous ?? entry)];
+      const [now, before] = [getNodeName(entry), getNodeName(previous ?? entry)];
       return now === before ? [now] : [now, before];
     } catch {
       // The value can't be read, so it may concern any node. The listeners get the same error when they read it.

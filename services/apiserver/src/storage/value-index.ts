@@ -5,7 +5,7 @@ import type { Entry } from "./entry.ts";
 export type Lookup = { label: string; value: string } | { nodeName: string };
 
 /** Returns the object's `spec.nodeName`, or "" if it has none, as a field selector reads it. */
-export const nodeNameOf = ({ object }: Entry): string => (object["spec"] as { nodeName?: string } | undefined)?.nodeName ?? "";
+export const getNodeName = ({ object }: Entry): string => (object["spec"] as { nodeName?: string } | undefined)?.nodeName ?? "";
 
 /** The name of the index by node, which is not a valid label. */
 const BY_NODE = " node";
@@ -46,7 +46,7 @@ export class ValueIndexes {
   /** Returns the keys of all selected objects, in their order. */
   find(lookup: Lookup): string[] {
     const [name, value] = "label" in lookup ? [lookup.label, lookup.value] : [BY_NODE, lookup.nodeName];
-    const valueIn = "label" in lookup ? ({ object }: Entry) => object.metadata.labels?.[name] : nodeNameOf;
+    const valueIn = "label" in lookup ? ({ object }: Entry) => object.metadata.labels?.[name] : getNodeName;
     const index = this.indexes.get(name) ?? { keys: new Map(), values: new Map(), changed: new Set(this.entries.keys()) };
     this.indexes.delete(name);
     this.indexes.set(name, index);

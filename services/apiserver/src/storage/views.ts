@@ -13,7 +13,7 @@ const views = new WeakMap<ResourceDefinition, WeakMap<Entry, Entry | Promise<Ent
  * and `entries` isn't iterated.
  * @throws ApiError if the webhook fails. The next call retries
  */
-export function viewsOf(def: ResourceDefinition, entries: Iterable<Entry>): Iterable<Entry> | Promise<Iterable<Entry>> {
+export function toServedEntries(def: ResourceDefinition, entries: Iterable<Entry>): Iterable<Entry> | Promise<Iterable<Entry>> {
   const { fromStored, convert } = def.storage ?? {};
   if (!fromStored) return entries;
   let known = views.get(def);
@@ -31,9 +31,9 @@ export function viewsOf(def: ResourceDefinition, entries: Iterable<Entry>): Iter
 }
 
 /** Returns one stored object in the API version of `def`. */
-export function viewOf(def: ResourceDefinition, entry: Entry): Entry | Promise<Entry> {
+export function toServedEntry(def: ResourceDefinition, entry: Entry): Entry | Promise<Entry> {
   if (!def.storage?.fromStored) return entry;
-  const result = viewsOf(def, [entry]);
+  const result = toServedEntries(def, [entry]);
   return result instanceof Promise ? result.then(([view]) => view!) : (result as Entry[])[0]!;
 }
 

@@ -6,13 +6,13 @@ import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { isTrue } from "../request/request-info.ts";
 import type { KubeletClient } from "./kubelet-client.ts";
-import { containerOf, podTarget } from "./pod-target.ts";
+import { podTarget, resolveContainer } from "./pod-target.ts";
 
 /** Handles pods/NAME/exec and /attach. */
 export function execOperation(kubelets: KubeletClient): Operation {
   return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const { pod, node } = await podTarget(ctx, call, def);
-    const container = containerOf(pod, call.query.get("container"));
+    const container = resolveContainer(pod, call.query.get("container"));
     const streams = requestedStreams(call);
     if (["Succeeded", "Failed"].includes(pod.status?.phase ?? "")) {
       throw apiError("BadRequest", `cannot exec in a stopped pod; current phase is ${pod.status?.phase}`);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { optionsOf } from "./logs.ts";
+import { toKubeletLogOptions } from "./logs.ts";
 
-const send = (query: string) => optionsOf({ info: { name: "web" } as never, query: new URLSearchParams(query) }).toString();
+const send = (query: string) => toKubeletLogOptions({ info: { name: "web" } as never, query: new URLSearchParams(query) }).toString();
 
 test("the log options of a query are translated to those of the kubelet", () => {
   assert.equal(send("follow=true&tailLines=0&limitBytes=3&sinceSeconds=5"), "follow=true&tailLines=0&limitBytes=3&sinceSeconds=5");

@@ -2,19 +2,19 @@ import type { IncomingMessage } from "node:http";
 import { apiError, FieldErrors, invalidError, type ResourceDefinition } from "@flotilla/api";
 import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import { integerOf } from "../registry/options.ts";
+import { readInteger } from "../registry/options.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply, StreamResponse } from "../request/reply.ts";
 import { isTrue } from "../request/request-info.ts";
 import { type KubeletClient, readText } from "./kubelet-client.ts";
-import { containerOf, podTarget } from "./pod-target.ts";
+import { podTarget, resolveContainer } from "./pod-target.ts";
 
 /** Handles GET pods/NAME/log by streaming the kubelet's response as fast as the client reads it. */
 export function logs(kubelets: KubeletClient): Operation {
   return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const { pod, node } = await podTarget(ctx, call, def);
-    const container = containerOf(pod, call.query.get("container"));
-    const path = `/containerLogs/${[call.info.namespace, call.info.name, container].map(encodeURIComponent).join("/")}?${optionsOf(call)}`;
+    const container = resolveContainer(pod, call.query.get("container"));
+    const path = `/containerLogs/${[call.info.namespace, call.info.name, container].map(encodeURIComponent).join("/")}?${toKubeletLogOptions(call)}`;
     const skipTlsVerify = flag(call.query, "insecureSkipTLSVerifyBackend");
     const backendResponse = await kubelets.request(node, { method: "GET", path, signal: call.signal, skipTlsVerify });
     if (backendResponse.statusCode !== 200) throw await errorOf(backendResponse, call.info.name);
@@ -30,10 +30,10 @@ const STREAMS = ["All", "Stdout", "Stderr"];
  * Converts the PodLogOptions in a query to the kubelet's parameters.
  * @throws ApiError BadRequest if a number or time can't be parsed; ApiError Invalid if a value isn't allowed
  */
-export function optionsOf({ info, query }: Pick<Call, "info" | "query">): URLSearchParams {
+export function toKubeletLogOptions({ info, query }: Pick<Call, "info" | "query">): URLSearchParams {
   const errors = new FieldErrors();
   const number = (field: string, min: 0 | 1) => {
-    const value = integerOf(query, field);
+    const value = readInteger(query, field);
     if (value !== undefined && value < min)
       errors.invalid(field, value, min === 0 ? "must be greater than or equal to 0" : "must be greater than 0");
     return value;

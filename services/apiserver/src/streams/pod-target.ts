@@ -24,7 +24,7 @@ export async function podTarget(ctx: ServerContext, call: Call, def: ResourceDef
  * Returns the requested container. Without a name, returns the pod's only container or its annotated default container.
  * @throws ApiError BadRequest if the container doesn't exist, or if a name is required
  */
-export function containerOf(pod: Pod, requested: string | null): string {
+export function resolveContainer(pod: Pod, requested: string | null): string {
   const spec = pod.spec;
   const { name } = pod.metadata;
   const init = (spec.initContainers ?? []).map((container) => container.name);

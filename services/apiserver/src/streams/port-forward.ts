@@ -10,7 +10,7 @@ import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { KubeletClient } from "./kubelet-client.ts";
 import { podTarget } from "./pod-target.ts";
-import { portsOf } from "./ports.ts";
+import { parsePorts } from "./ports.ts";
 
 const TUNNEL = "SPDY/3.1+portforward.k8s.io";
 const PROTOCOL = "portforward.k8s.io";
@@ -44,7 +44,7 @@ export function portForwardOperation(kubelets: KubeletClient): Operation {
         // The channels of a WebSocket have no port numbers, so the kubelet gets the ports in the query.
         const isWebSocket = request.headers.upgrade?.toLowerCase() === "websocket";
         const query = isWebSocket
-          ? `?${portsOf(call.query)
+          ? `?${parsePorts(call.query)
               .map((port) => `port=${port}`)
               .join("&")}`
           : "";

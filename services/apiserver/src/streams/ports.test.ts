@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { portsOf } from "./ports.ts";
+import { parsePorts } from "./ports.ts";
 
 test("ports are parsed as upstream does", () => {
   const table: [query: string, ports: number[] | string][] = [
@@ -12,7 +12,7 @@ test("ports are parsed as upstream does", () => {
     ["ports=65536", 'unable to parse "65536" as a port'],
   ];
   for (const [query, ports] of table) {
-    const read = () => portsOf(new URLSearchParams(query));
+    const read = () => parsePorts(new URLSearchParams(query));
     if (typeof ports === "string") assert.throws(read, { message: ports });
     else assert.deepEqual(read(), ports);
   }

@@ -4,7 +4,7 @@ import { apiError } from "@flotilla/api";
 const MAX_PORTS = 128;
 
 /** Returns the ports of a query such as ?ports=80&ports=443 or ?ports=80,443. @throws ApiError BadRequest */
-export function portsOf(query: URLSearchParams): number[] {
+export function parsePorts(query: URLSearchParams): number[] {
   const texts = query.getAll("ports").flatMap((text) => text.split(","));
   if (texts.length === 0) throw apiError("BadRequest", 'query parameter "ports" is required');
   if (texts.length > MAX_PORTS) throw apiError("BadRequest", `at most ${MAX_PORTS} ports can be forwarded at once`);

@@ -8,7 +8,7 @@ const MAX_PARSED = 16;
 const parsed = new Map<string, X509Certificate[]>();
 
 /** Returns the certificates of a PEM bundle. @throws Error if one of them can't be read */
-export function certificatesOf(bundle: string): X509Certificate[] {
+export function parseCertificates(bundle: string): X509Certificate[] {
   let found = parsed.get(bundle);
   if (!found) {
     found = (bundle.match(BLOCK) ?? []).map((pem) => new X509Certificate(pem));
@@ -36,7 +36,7 @@ const signed = (issuer: X509Certificate, certificate: X509Certificate): boolean 
   certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 
 /** Returns the client's certificate and its issuers, as far as the client or this server's own bundle contains them. */
-export function chainOf(socket: Pick<TLSSocket, "getPeerCertificate">): X509Certificate[] {
+export function getChain(socket: Pick<TLSSocket, "getPeerCertificate">): X509Certificate[] {
   const chain: X509Certificate[] = [];
   const seen = new Set<string>();
   let at: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true);

@@ -7,7 +7,7 @@ import { type TestContext, test } from "node:test";
 import { createSecureContext } from "node:tls";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { certificatesOf } from "./ca-bundle.ts";
+import { parseCertificates } from "./ca-bundle.ts";
 import { servingFiles } from "./cert-dir.ts";
 
 const deps = { clock: new FakeClock(), random: seededRandom(1), log: silentLogger };
@@ -27,7 +27,7 @@ test("a certificate is generated in --cert-dir once, with its CA", (t) => {
   assert.equal(statSync(files.key).mode & 0o777, 0o600);
   const leaf = new X509Certificate(cert);
   assert.ok(leaf.checkIP("10.0.0.1") && leaf.checkHost("localhost") && leaf.checkHost("kubernetes.default.svc"));
-  assert.ok(leaf.verify(certificatesOf(cert)[1]!.publicKey));
+  assert.ok(leaf.verify(parseCertificates(cert)[1]!.publicKey));
 
   assert.deepEqual(servingFiles(deps, flags, HOSTS), files);
   assert.equal(readFileSync(files.cert, "utf8"), cert);

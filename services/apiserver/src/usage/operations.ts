@@ -2,11 +2,11 @@ import { jsonText, type KubeObject, type Node, type Pod, type ResourceDefinition
 import { isHollow } from "@flotilla/api/hollow.ts";
 import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import { type Filter, filterOf } from "../registry/reads/filter.ts";
+import { createFilter, type Filter } from "../registry/reads/filter.ts";
 import type { Call } from "../request/call.ts";
 import { notFound } from "../request/errors.ts";
 import { Entry } from "../storage/entry.ts";
-import { cacheOf } from "../storage/keys.ts";
+import { getCache } from "../storage/keys.ts";
 import type { UsageCollector } from "./collector.ts";
 import { byPod, nodeUsage, podUsage } from "./objects.ts";
 
@@ -51,18 +51,18 @@ const coreOf = (ctx: ServerContext, resource: string): ResourceDefinition => ctx
 
 /** Hollow nodes use no resources, and scraping thousands of them would only produce errors. */
 function hollowNodeNames(ctx: ServerContext): Set<string | undefined> {
-  const nodes = objects(ctx, "nodes", filterOf(coreOf(ctx, "nodes"), "", "", new URLSearchParams()));
+  const nodes = objects(ctx, "nodes", createFilter(coreOf(ctx, "nodes"), "", "", new URLSearchParams()));
   return new Set(nodes.filter(isHollow).map(({ metadata }) => metadata.name));
 }
 
 function objects(ctx: ServerContext, resource: string, filter: Filter): KubeObject[] {
-  const found = cacheOf(ctx, coreOf(ctx, resource)).scan(filter.prefix);
+  const found = getCache(ctx, coreOf(ctx, resource)).scan(filter.prefix);
   return [...found].filter((entry) => filter.matches(entry)).map(({ object }) => object);
 }
 
 /** Selectors apply to the labels and fields of the node or pod itself. */
 const filterOfCore = (ctx: ServerContext, call: Call, resource: string): Filter =>
-  filterOf(coreOf(ctx, resource), call.info.namespace, call.info.name, call.query);
+  createFilter(coreOf(ctx, resource), call.info.namespace, call.info.name, call.query);
 
 function list(measure: Measure, resource: string): Operation {
   return async (ctx, call, definition) => {

@@ -1,5 +1,5 @@
 import { type FieldErrors, jsonEqual, type ResourceClaim, type WriteContext } from "@flotilla/api";
-import { checkOf } from "../authz/attributes.ts";
+import { buildCheckAttributes } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { User } from "../request/call.ts";
 import { accessDenied } from "../request/errors.ts";
@@ -25,7 +25,7 @@ export function checkStatusAccess(
   const user: User = { groups: [], ...writer, name: writer.username };
   /** Returns why the user may not use a subresource, or undefined if it may. */
   const rejection = (verb: string, what: { subresource: string; namespace?: string; name?: string }): string | undefined => {
-    const attributes = checkOf(user, verb, { group: "resource.k8s.io", resource: "resourceclaims", ...what });
+    const attributes = buildCheckAttributes(user, verb, { group: "resource.k8s.io", resource: "resourceclaims", ...what });
     const decision = authorize(attributes);
     return decision.allowed ? undefined : accessDenied(user, attributes, decision.reason).message;
   };

@@ -1,5 +1,5 @@
 import type { FieldErrors, KubeObject, Pod, PodSpec, ResourceDefinition } from "@flotilla/api";
-import { templateOf, templatePath } from "../admission/pod-security/templates.ts";
+import { getTemplate, templatePath } from "../admission/pod-security/templates.ts";
 
 /**
  * Adds the check of a server without --allow-privileged: neither pods nor pod templates may have privileged containers. Other
@@ -16,7 +16,7 @@ export function withoutPrivileged(definition: ResourceDefinition): ResourceDefin
       ...strategy,
       validate(object: KubeObject, errors) {
         strategy.validate?.(object, errors);
-        const spec = isPod ? (object as Pod).spec : templateOf(definition, object)?.spec;
+        const spec = isPod ? (object as Pod).spec : getTemplate(definition, object)?.spec;
         if (spec) rejectPrivileged(spec, isPod ? "spec" : `${template}.spec`, errors);
       },
     },

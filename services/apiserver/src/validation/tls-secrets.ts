@@ -1,10 +1,10 @@
 /** Warns about a TLS Secret whose certificate and key don't match, with the messages of Go's TLS library, as upstream. */
 
-import { pemBlocksOf, type ResourceDefinition, type Secret } from "@flotilla/api";
+import { parsePemBlocks, type ResourceDefinition, type Secret } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
 import type { Cryptography } from "./certificate-checks.ts";
 
-type Block = ReturnType<typeof pemBlocksOf>[number];
+type Block = ReturnType<typeof parsePemBlocks>[number];
 
 /** Adds this warning to Secrets. Other kinds are returned unchanged. */
 export function withKeyPairWarning(definition: ResourceDefinition, cryptography: Cryptography | undefined): ResourceDefinition {
@@ -22,10 +22,10 @@ const isKey = ({ label = "" }: Block): boolean => /(^| )PRIVATE KEY$/.test(label
 const derOf = ({ content = "" }: Block): Buffer => Buffer.from(content, "base64");
 
 function problemOf({ data = {} }: Secret, cryptography: Cryptography | undefined): string | undefined {
-  const certificates = pemBlocksOf(data["tls.crt"] ?? "");
+  const certificates = parsePemBlocks(data["tls.crt"] ?? "");
   const certificate = certificates.find(isCertificate);
   if (!certificate) return missingCertificate(certificates);
-  const keys = pemBlocksOf(data["tls.key"] ?? "");
+  const keys = parsePemBlocks(data["tls.key"] ?? "");
   const key = keys.find(isKey);
   if (!key) return missingKey(keys);
   return cryptography?.keyPairProblem(derOf(certificate), derOf(key));

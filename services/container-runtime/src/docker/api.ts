@@ -52,7 +52,7 @@ function clientFor(endpoint: string): Docker {
 }
 
 /** Returns the HTTP status of the daemon's response, or undefined if the error didn't come from the daemon. */
-export function statusOf(error: unknown): number | undefined {
+export function getHttpStatus(error: unknown): number | undefined {
   return (error as { statusCode?: number }).statusCode;
 }
 
@@ -69,7 +69,7 @@ export async function daemon<T>(what: string, call: Promise<T>): Promise<T> {
     return await call;
   } catch (error) {
     if (error instanceof CriError) throw error;
-    if (statusOf(error) === 404) throw new CriError(NOT_FOUND, `${what}: ${daemonMessage(error)}`, {}, { cause: error });
+    if (getHttpStatus(error) === 404) throw new CriError(NOT_FOUND, `${what}: ${daemonMessage(error)}`, {}, { cause: error });
     throw criErrors.failed(what, `Error response from daemon: ${daemonMessage(error)}`);
   }
 }
@@ -77,7 +77,7 @@ export async function daemon<T>(what: string, call: Promise<T>): Promise<T> {
 /** Awaits an idempotent call. "Not found" and "not modified" count as success. */
 export async function ignoreStatuses(call: Promise<unknown>, allowed = [304, 404]): Promise<void> {
   await call.catch((error) => {
-    if (!allowed.includes(statusOf(error) ?? 0)) throw error;
+    if (!allowed.includes(getHttpStatus(error) ?? 0)) throw error;
   });
 }
 

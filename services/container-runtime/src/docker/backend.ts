@@ -1,19 +1,19 @@
 import { readFileSync } from "node:fs";
 import { type Backend, criErrors, dialHost, dialPod } from "@flotilla/cri";
 import { type Container, ContainerState, type RuntimeCondition } from "@flotilla/cri/messages.ts";
-import { connectDocker, negotiate, statusOf, undefinedIfNotFound } from "./api.ts";
+import { connectDocker, getHttpStatus, negotiate, undefinedIfNotFound } from "./api.ts";
 import { ContainerLists } from "./container-lists.ts";
 import { Containers } from "./containers.ts";
 import type { DockerConfig, DockerContext, DockerDeps } from "./context.ts";
 import { podsCgroup } from "./host-config.ts";
 import { createImages, type Images } from "./images.ts";
-import { type ContainerData, criDataOf } from "./labels.ts";
+import { type ContainerData, getCriData } from "./labels.ts";
 import { ensurePauseImage } from "./pause-image.ts";
 import { createPodCgroups, type PodCgroups } from "./pod-cgroups.ts";
-import { privilegesOf } from "./privileged.ts";
+import { readPrivileges } from "./privileged.ts";
 import { createSandboxFiles } from "./sandbox-files.ts";
 import { Sandboxes } from "./sandboxes.ts";
-import { layerSize, statsOf } from "./stats.ts";
+import { layerSize, readStats } from "./stats.ts";
 import { attachSession, execSession, execSync } from "./streams.ts";
 
 /** The components that implement the backend's calls. */
@@ -63,7 +63,7 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
     version: info.ServerVersion,
     podsCgroup: podsCgroup(info.CgroupDriver, config.cgroupParent, readFileSync("/proc/1/cgroup", "utf8")),
     enforcesLimits: info.MemoryLimit && info.CpuCfsQuota,
-    privileges: privilegesOf(),
+    privileges: readPrivileges(),
     pauseImageId,
     lists: new ContainerLists(docker, deps.clock, labels),
   };
@@ -82,7 +82,7 @@ function runtimeInfo({ docker, dockerEndpoint, network, version, enforcesLimits 
     async conditions() {
       const pong = await docker
         .ping()
-        .catch((error) => (statusOf(error) === 400 ? negotiate(docker, dockerEndpoint) : Promise.reject(error)))
+        .catch((error) => (getHttpStatus(error) === 400 ? negotiate(docker, dockerEndpoint) : Promise.reject(error)))
         .catch((error: Error) => error);
       const down = pong instanceof Error ? pong.message : undefined;
       const problem = await network.problem();
@@ -144,7 +144,7 @@ function containerCalls({ context, containers }: BackendDeps) {
     async containerStats(id) {
       const { status } = await containers.status(id, false);
       if (!status) throw criErrors.containerNotFound(id);
-      const stats = await statsOf(context, status);
+      const stats = await readStats(context, status);
       return {
         ...stats,
         writableLayer: stats.writableLayer && { ...stats.writableLayer, usedBytes: { value: await layerSize(context, id) } },
@@ -153,7 +153,7 @@ function containerCalls({ context, containers }: BackendDeps) {
     async listContainerStats(filter) {
       const requested = { id: "", podSandboxId: "", labelSelector: {}, ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
       const running: Container[] = await containers.list(requested);
-      return Promise.all(running.map((c) => statsOf(context, c)));
+      return Promise.all(running.map((c) => readStats(context, c)));
     },
   } satisfies Partial<Backend>;
 }
@@ -164,7 +164,7 @@ function streamCalls({ context, sandboxes, containers }: BackendDeps) {
     exec: (id, options) => execSession(context, id, options),
     async attach(id, options) {
       const { Config } = await containers.inspect(id);
-      return attachSession(context, id, { ...options, tty: criDataOf<ContainerData>(Config.Labels).tty, stdinOnce: Config.StdinOnce });
+      return attachSession(context, id, { ...options, tty: getCriData<ContainerData>(Config.Labels).tty, stdinOnce: Config.StdinOnce });
     },
     async dial(id, port) {
       const data = await sandboxes.criData(id);

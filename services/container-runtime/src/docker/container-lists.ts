@@ -4,7 +4,7 @@ import { ContainerEvents, type EventListener } from "@flotilla/cri";
 import type Docker from "dockerode";
 import type { ContainerInfo } from "dockerode";
 import { daemon } from "./api.ts";
-import { type Kind, kindOf, listFilter, sandboxIdOf } from "./labels.ts";
+import { getKind, getSandboxId, type Kind, listFilter } from "./labels.ts";
 
 /** The cache TTL. Docker is queried again even without an event, so that a hung daemon is noticed. */
 const CACHE_TTL_MS = 10_000;
@@ -168,7 +168,7 @@ export class ContainerLists {
     if (IGNORED_ACTIONS.test(action)) return;
     if (Actor && action === "oom") this.oomEvents.add(Actor.ID);
     if (Actor && action === "destroy") this.oomEvents.delete(Actor.ID);
-    const kind = Actor && kindOf(Actor.Attributes);
+    const kind = Actor && getKind(Actor.Attributes);
     this.changed(kind, Actor?.ID);
     const eventKind = KINDS[action as keyof typeof KINDS];
     if (!eventKind || !Actor) return;
@@ -180,7 +180,7 @@ export class ContainerLists {
         .catch(() => {}); // only the wait matters, and the next list reports a daemon that is down
       this.changed(kind, Actor.ID);
     }
-    this.listeners.emit(eventKind, Actor.ID, sandboxIdOf(Actor.Attributes) || Actor.ID);
+    this.listeners.emit(eventKind, Actor.ID, getSandboxId(Actor.Attributes) || Actor.ID);
   }
 
   private lost(cause?: unknown): void {

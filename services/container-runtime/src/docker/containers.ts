@@ -15,12 +15,12 @@ import {
 } from "@flotilla/cri/messages.ts";
 import type Docker from "dockerode";
 import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
-import { daemon, ignoreStatuses, statusOf, undefinedIfNotFound } from "./api.ts";
+import { daemon, getHttpStatus, ignoreStatuses, undefinedIfNotFound } from "./api.ts";
 import type { DockerContext } from "./context.ts";
-import { containerRequest, resourcesOf } from "./host-config.ts";
+import { containerRequest, toDockerResources } from "./host-config.ts";
 import { createImageVolumes, type ImageVolumes } from "./image-volumes.ts";
 import type { Images } from "./images.ts";
-import { type ContainerData, containerLabels, containerName, criDataOf, hasCriData, isManaged, sandboxIdOf } from "./labels.ts";
+import { type ContainerData, containerLabels, containerName, getCriData, getSandboxId, hasCriData, isManaged } from "./labels.ts";
 import type { PodCgroups } from "./pod-cgroups.ts";
 import { withPrivileges } from "./privileged.ts";
 import type { SandboxFiles } from "./sandbox-files.ts";
@@ -56,7 +56,7 @@ export class Containers {
     const found = await this.inDocker(id)
       .inspect()
       .catch((error) => {
-        if (statusOf(error) === 404) throw criErrors.containerNotFound(id);
+        if (getHttpStatus(error) === 404) throw criErrors.containerNotFound(id);
         throw error;
       });
     if (!isManaged(this.context.labels, "container", found.Config.Labels)) throw criErrors.containerNotFound(id);
@@ -86,7 +86,7 @@ export class Containers {
   private createUnique(name: string, request: ReturnType<typeof containerRequest>): Promise<Docker.Container> {
     const create = (as: string) => this.context.docker.createContainer({ ...request, name: as });
     return create(name).catch((error) => {
-      const isTaken = statusOf(error) === 409;
+      const isTaken = getHttpStatus(error) === 409;
       return daemon("failed to create the container", isTaken ? create(`${name}_${nameSuffix(this.context)}`) : Promise.reject(error));
     });
   }
@@ -143,7 +143,7 @@ export class Containers {
     this.killed.delete(id);
     const found = await this.inspect(id).catch(undefinedIfNotFound);
     if (!found) return;
-    const { logPath, volumeImages } = criDataOf<ContainerData>(found.Config.Labels);
+    const { logPath, volumeImages } = getCriData<ContainerData>(found.Config.Labels);
     await daemon("failed to remove the container", ignoreStatuses(this.inDocker(id).remove({ force: true, v: true }), [404, 409]));
     if (logPath) rmSync(logPath, { force: true });
     if (volumeImages) await this.volumes.collect(() => this.mountedImages());
@@ -151,7 +151,7 @@ export class Containers {
 
   private async mountedImages(): Promise<Set<string>> {
     const all = await this.context.lists.get("container");
-    return new Set(all.flatMap((c) => (hasCriData(c.Labels) ? (criDataOf<ContainerData>(c.Labels).volumeImages ?? []) : [])));
+    return new Set(all.flatMap((c) => (hasCriData(c.Labels) ? (getCriData<ContainerData>(c.Labels).volumeImages ?? []) : [])));
   }
 
   async list(filter: ContainerFilter | undefined): Promise<Container[]> {
@@ -169,7 +169,7 @@ export class Containers {
       found = await this.inspect(id);
       this.markKilled(id);
     }
-    const info = verboseInfo(verbose, { pid: found.State.Pid, sandboxID: sandboxIdOf(found.Config.Labels) });
+    const info = verboseInfo(verbose, { pid: found.State.Pid, sandboxID: getSandboxId(found.Config.Labels) });
     return { status: toStatus(found, this.wasOomKilled(found)), info };
   }
 
@@ -177,7 +177,7 @@ export class Containers {
   private wasOomKilled({ Id, State, Config }: ContainerInspectInfo): boolean {
     if (State.OOMKilled) return true;
     if (criState(State.Status) !== ContainerState.CONTAINER_EXITED) return false;
-    const sandboxId = sandboxIdOf(Config.Labels);
+    const sandboxId = getSandboxId(Config.Labels);
     if (this.files.hasOomKill(sandboxId, Id)) return true;
     if (!this.context.lists.hasOomEvent(Id)) return false;
     try {
@@ -189,7 +189,7 @@ export class Containers {
   }
 
   async update(id: string, resources: LinuxContainerResources): Promise<void> {
-    const { OomScoreAdj: _, ...rest } = resourcesOf(resources);
+    const { OomScoreAdj: _, ...rest } = toDockerResources(resources);
     await daemon("failed to update the container", this.inDocker(id).update(rest));
     await this.killAsGroup(id);
   }
@@ -219,10 +219,10 @@ function buildContainerData(
 }
 
 function fromList(c: ContainerInfo): Container {
-  const data = criDataOf<ContainerData>(c.Labels);
+  const data = getCriData<ContainerData>(c.Labels);
   return {
     id: c.Id,
-    podSandboxId: sandboxIdOf(c.Labels),
+    podSandboxId: getSandboxId(c.Labels),
     metadata: data.metadata,
     image: { image: data.image, annotations: {}, userSpecifiedImage: data.image, runtimeHandler: "docker" },
     imageRef: c.ImageID,
@@ -242,7 +242,7 @@ export function criState(state: string): ContainerState {
 }
 
 function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus {
-  const data = criDataOf<ContainerData>(c.Config.Labels);
+  const data = getCriData<ContainerData>(c.Config.Labels);
   const state = criState(c.State.Status);
   const exited = state === ContainerState.CONTAINER_EXITED;
   // Docker reports a container that failed to start as "created" with an error, but the kubelet expects "exited".

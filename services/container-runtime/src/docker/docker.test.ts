@@ -6,20 +6,20 @@ import { after, before, test } from "node:test";
 import { ContainerState, PodSandboxState } from "@flotilla/cri/messages.ts";
 import {
   busyboxRoot,
-  exited,
+  getContainerStatus,
   openStream,
   podConfig,
   runPod,
   skipReason,
   startRuntime,
-  statusOf,
   type TestPod,
   type TestRuntime,
+  waitForExit,
 } from "@flotilla/cri/testing/runtime.ts";
 import { eventually } from "@flotilla/testing";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
-const MAIN = programOf("container-runtime");
+const MAIN = getProgram("container-runtime");
 const skip = skipReason("root", "docker", "busybox");
 const HANDLERS = ["--handlers", "docker,process"];
 const IMAGE = `flotilla-test/busybox:${process.pid}`;
@@ -84,9 +84,9 @@ test("a host-network Docker pod uses the node's network namespace", { skip }, as
 
 test("exit codes and reasons are reported, and a missing binary is an error", { skip }, async () => {
   const p = await pod();
-  const seven = await exited(runtime, await p.run({ ...image, args: ["exit 7"] }));
+  const seven = await waitForExit(runtime, await p.run({ ...image, args: ["exit 7"] }));
   assert.deepEqual([seven.exitCode, seven.reason], [7, "Error"]);
-  const zero = await exited(runtime, await p.run(image));
+  const zero = await waitForExit(runtime, await p.run(image));
   assert.deepEqual([zero.exitCode, zero.reason], [0, "Completed"]);
   assert.ok(BigInt(zero.startedAt) > 0n && BigInt(zero.finishedAt) >= BigInt(zero.startedAt));
   assert.deepEqual(
@@ -96,7 +96,7 @@ test("exit codes and reasons are reported, and a missing binary is an error", { 
   await assert.rejects(p.run({ ...image, command: ["nope"] }), /Error response from daemon: .*"nope": executable file not found in \$PATH/);
   const { containers } = await runtime.call("listContainers", { filter: { podSandboxId: p.id } });
   const failed = containers.find((c: { metadata: { name: string } }) => c.metadata.name === "c3");
-  assert.equal((await statusOf(runtime, failed.id)).state, ContainerState.CONTAINER_EXITED);
+  assert.equal((await getContainerStatus(runtime, failed.id)).state, ContainerState.CONTAINER_EXITED);
 });
 
 test("OOMKilled is reported as the reason, and Docker applies limits and users", { skip }, async () => {
@@ -106,7 +106,7 @@ test("OOMKilled is reported as the reason, and Docker applies limits and users",
     securityContext: { runAsUser: { value: 1234 } },
   };
   const id = await p.run({ ...image, args: ["id -u; exec dd if=/dev/zero of=/dev/null bs=200M count=1"], linux });
-  const status = await exited(runtime, id);
+  const status = await waitForExit(runtime, id);
   assert.deepEqual([status.exitCode, status.reason], [137, "OOMKilled"]);
   assert.deepEqual(
     logLines(p)
@@ -119,7 +119,7 @@ test("OOMKilled is reported as the reason, and Docker applies limits and users",
 test("a privileged container can mount, also if the daemon itself lacks a capability", { skip }, async () => {
   const linux = { securityContext: { privileged: true, runAsUser: { value: 0 } } };
   const id = await (await pod()).run({ ...image, args: ["busybox mkdir /m && busybox mount -t tmpfs none /m && exit 7"], linux });
-  assert.equal((await exited(runtime, id)).exitCode, 7);
+  assert.equal((await waitForExit(runtime, id)).exitCode, 7);
 });
 
 test("a restarted runtime finds all pods through the daemon and can stop them", { skip }, async () => {
@@ -140,7 +140,7 @@ test("a restarted runtime finds all pods through the daemon and can stop them", 
   );
   assert.deepEqual(containers[0].annotations, { a: "b" });
   await runtime.call("stopContainer", { containerId: id, timeout: 1 });
-  assert.equal((await statusOf(runtime, id)).exitCode, 137);
+  assert.equal((await getContainerStatus(runtime, id)).exitCode, 137);
   for (let i = 0; i < 2; i++) await runtime.call("stopPodSandbox", { podSandboxId: p.id });
   const { status } = await runtime.call("podSandboxStatus", { podSandboxId: p.id });
   assert.equal(status.state, PodSandboxState.SANDBOX_NOTREADY);
@@ -218,7 +218,7 @@ test("exec, attach and port-forward work as streams", { skip }, async () => {
   once.send(255, Uint8Array.of(0));
   await once.closed;
   assert.equal(once.text(1), "late one\n", "closing stdin does not close stdout");
-  await exited(runtime, kept);
+  await waitForExit(runtime, kept);
   const late = await openStream((await runtime.call("attach", { containerId: kept, stdin: true, stdout: true, stderr: true })).url);
   await late.closed;
   assert.match(late.status().message, /is exited, not running/, "an exited container has nothing to attach to");
@@ -275,7 +275,7 @@ test("one endpoint serves pods of the process handler and of Docker", { skip }, 
   mkdirSync(volume);
   const p = await runPod(runtime, podConfig(runtime, {}, true), "process");
   const id = await p.run({ image: { image: "host:v1" }, command: ["sh", "-c", "exit 3"] });
-  assert.equal((await exited(runtime, id)).exitCode, 3);
+  assert.equal((await waitForExit(runtime, id)).exitCode, 3);
   const { items } = await runtime.call("listPodSandbox", {});
   const handlers = new Set(items.map((s: { runtimeHandler: string }) => s.runtimeHandler));
   assert.deepEqual([...handlers].sort(), ["docker", "process"]);
@@ -295,7 +295,7 @@ test("after a node restart its old pods aren't ready, and can be removed", { ski
   await node.restart();
   assert.deepEqual(await states(), [PodSandboxState.SANDBOX_NOTREADY, PodSandboxState.SANDBOX_NOTREADY]);
   for (const p of pods) await node.call("stopPodSandbox", { podSandboxId: p.id });
-  for (const id of ids) assert.equal((await statusOf(node, id)).state, ContainerState.CONTAINER_EXITED);
+  for (const id of ids) assert.equal((await getContainerStatus(node, id)).state, ContainerState.CONTAINER_EXITED);
   await node.stop();
 });
 

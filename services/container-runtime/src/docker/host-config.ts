@@ -10,7 +10,7 @@ import {
   SecurityProfile_ProfileType,
   SupplementalGroupsPolicy,
 } from "@flotilla/cri/messages.ts";
-import { sliceOf } from "@flotilla/linux/systemd-slice.ts";
+import { getSliceName } from "@flotilla/linux/systemd-slice.ts";
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
 import { dropIneffectivePropagation } from "./propagation.ts";
 
@@ -22,7 +22,7 @@ import { dropIneffectivePropagation } from "./propagation.ts";
  */
 export function podsCgroup(driver: string, parent: string, initCgroups: string): string | undefined {
   if (parent === "" || initCgroups.includes(":/..")) return undefined;
-  if (driver === "systemd") return sliceOf(parent);
+  if (driver === "systemd") return getSliceName(parent);
   return driver === "cgroupfs" ? `/${parent.replace(/^\/+/, "")}/docker` : undefined;
 }
 
@@ -52,13 +52,13 @@ export function containerRequest(
       NetworkMode: `container:${sandboxId}`,
       IpcMode: security?.namespaceOptions?.ipc === NamespaceMode.NODE ? "host" : `container:${sandboxId}`,
       PidMode: pidMode(security, sandboxId),
-      Binds: [...extraBinds, ...dropIneffectivePropagation(config.mounts).map(bindOf)],
+      Binds: [...extraBinds, ...dropIneffectivePropagation(config.mounts).map(formatBind)],
       Devices: config.devices.map((d) => ({
         PathOnHost: d.hostPath,
         PathInContainer: d.containerPath,
         CgroupPermissions: d.permissions || "rwm",
       })),
-      ...resourcesOf(config.linux?.resources),
+      ...toDockerResources(config.linux?.resources),
       ...securityOf(security),
       LogConfig: { Type: "json-file", Config: { "max-size": "20m", "max-file": "3" } },
     },
@@ -80,7 +80,7 @@ function pidMode(security: LinuxContainerSecurityContext | undefined, sandboxId:
   return undefined;
 }
 
-export function bindOf(mount: Mount): string {
+export function formatBind(mount: Mount): string {
   const propagation = {
     [MountPropagation.PROPAGATION_PRIVATE]: undefined,
     [MountPropagation.PROPAGATION_HOST_TO_CONTAINER]: "rslave",
@@ -91,7 +91,7 @@ export function bindOf(mount: Mount): string {
 }
 
 /** Converts resource limits. CRI uses 0 for "not set". */
-export function resourcesOf(r: LinuxContainerResources | undefined): HostConfig {
+export function toDockerResources(r: LinuxContainerResources | undefined): HostConfig {
   if (!r) return {};
   return {
     CpuShares: r.cpuShares || undefined,

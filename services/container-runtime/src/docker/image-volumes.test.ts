@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { busyboxRoot, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "docker", "busybox");
 const [BUSYBOX, DATA] = ["busybox", "data"].map((name) => `flotilla-test/${name}-volumes:${process.pid}`) as [string, string];
@@ -20,7 +20,7 @@ function build(name: string, directory: string): void {
 before(async () => {
   if (skip) return;
   const args = ["--handlers", "docker"];
-  runtime = await startRuntime(programOf("container-runtime"), { isolated: false, subnet: "10.251.5.0/24", args });
+  runtime = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.5.0/24", args });
   build(BUSYBOX, await busyboxRoot(join(runtime.dir, "scratch")));
   mkdirSync(join(runtime.dir, "data/a"), { recursive: true });
   writeFileSync(join(runtime.dir, "data/a/one"), "1");

@@ -4,7 +4,7 @@ import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/cri/messages.
 import type { Credentials } from "@flotilla/oci";
 import { dockerCredentials } from "@flotilla/oci/registries.ts";
 import type { ImageInfo, ImageInspectInfo } from "dockerode";
-import { daemon, daemonMessage, followProgress, ignoreStatuses, statusOf } from "./api.ts";
+import { daemon, daemonMessage, followProgress, getHttpStatus, ignoreStatuses } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
 /** The TTL of the name-to-ID cache. Starting a pod needs the ID twice within this time. */
@@ -27,7 +27,7 @@ export function createImages(context: DockerContext) {
       remember(image.Id, image.Id);
       return image;
     } catch (error) {
-      if (statusOf(error) === 404 || statusOf(error) === 400) return undefined;
+      if (getHttpStatus(error) === 404 || getHttpStatus(error) === 400) return undefined;
       throw criErrors.failed(`inspect image "${name}"`, daemonMessage(error));
     }
   };

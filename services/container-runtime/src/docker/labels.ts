@@ -43,14 +43,14 @@ export function hasCriData(labels: Record<string, string>): boolean {
 }
 
 /** Returns the configuration from a container's labels. The caller has to check `hasCriData` before. */
-export function criDataOf<T extends SandboxData | ContainerData>(labels: Record<string, string>): T {
+export function getCriData<T extends SandboxData | ContainerData>(labels: Record<string, string>): T {
   return JSON.parse(labels[CONFIG] ?? "null") as T;
 }
 
 export type Kind = "sandbox" | "container";
 
 /** Returns whether a Docker container is a sandbox or an app container, or undefined if it isn't labeled as either. */
-export function kindOf(labels: Record<string, string>): Kind | undefined {
+export function getKind(labels: Record<string, string>): Kind | undefined {
   const kind = labels[KIND];
   return kind === "sandbox" || kind === "container" ? kind : undefined;
 }
@@ -60,7 +60,7 @@ export function isManaged(nodeLabels: Record<string, string>, kind: Kind, labels
   return labels[KIND] === kind && hasCriData(labels) && Object.entries(nodeLabels).every(([key, value]) => labels[key] === value);
 }
 
-export function sandboxIdOf(labels: Record<string, string>): string {
+export function getSandboxId(labels: Record<string, string>): string {
   return labels[SANDBOX_ID] ?? "";
 }
 

@@ -6,7 +6,7 @@ import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
 import { PAUSE_IMAGE } from "../flags.ts";
-import { followProgress, statusOf } from "./api.ts";
+import { followProgress, getHttpStatus } from "./api.ts";
 
 /** Returns the command of a pause container that joins the network namespace that is mounted at `file`. */
 export const pauseInNetwork = (file: string): string[] => ["/bin/nsenter", `--net=${file}`, "--", ...PAUSE_COMMAND];
@@ -18,7 +18,7 @@ export async function ensurePauseImage(docker: Docker, name: string): Promise<st
   try {
     return (await docker.getImage(name).inspect()).Id;
   } catch (error) {
-    if (statusOf(error) !== 404 || name !== PAUSE_IMAGE) throw error;
+    if (getHttpStatus(error) !== 404 || name !== PAUSE_IMAGE) throw error;
   }
   const archive = pack();
   archive.entry({ name: "Dockerfile" }, `FROM scratch\nCOPY root /\nENTRYPOINT ${JSON.stringify(PAUSE_COMMAND)}\n`);

@@ -33,7 +33,7 @@ export function reducedPrivileges(status: string, devices = nodeDevices()): Host
 }
 
 /** Reads the input for `reducedPrivileges`. A daemon that runs elsewhere, such as in a VM, is assumed to have all capabilities. */
-export function privilegesOf(pidFile = "/var/run/docker.pid"): HostConfig | undefined {
+export function readPrivileges(pidFile = "/var/run/docker.pid"): HostConfig | undefined {
   try {
     return reducedPrivileges(readFileSync(`/proc/${readFileSync(pidFile, "utf8").trim()}/status`, "utf8"));
   } catch {

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { type Mount, MountPropagation } from "@flotilla/cri/messages.ts";
-import { type MountPoint, mountOf, mountTable } from "@flotilla/process/mount-table.ts";
+import { findMount, type MountPoint, mountTable } from "@flotilla/process/mount-table.ts";
 
 /**
  * Drops HostToContainer propagation from mounts where it has no effect.
@@ -14,7 +14,7 @@ export function dropIneffectivePropagation(mounts: Mount[], hostTable = readHost
   if (!mounts.some(wantsPropagation)) return mounts;
   const table = hostTable();
   return mounts.map((mount) =>
-    wantsPropagation(mount) && mountOf(table, realPath(mount.hostPath))?.propagates === false
+    wantsPropagation(mount) && findMount(table, realPath(mount.hostPath))?.propagates === false
       ? { ...mount, propagation: MountPropagation.PROPAGATION_PRIVATE }
       : mount,
   );

@@ -9,12 +9,12 @@ import {
   PodSandboxState,
   type PodSandboxStatusResponse,
 } from "@flotilla/cri/messages.ts";
-import { namespaceOf } from "@flotilla/process/proc.ts";
+import { readNamespaceId } from "@flotilla/process/proc.ts";
 import type Docker from "dockerode";
 import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
-import { daemon, daemonMessage, ignoreStatuses, statusOf, undefinedIfNotFound } from "./api.ts";
+import { daemon, daemonMessage, getHttpStatus, ignoreStatuses, undefinedIfNotFound } from "./api.ts";
 import type { DockerContext } from "./context.ts";
-import { containerName, criDataOf, hasCriData, isManaged, type SandboxData, sandboxLabels } from "./labels.ts";
+import { containerName, getCriData, hasCriData, isManaged, type SandboxData, sandboxLabels } from "./labels.ts";
 import { pauseInNetwork } from "./pause-image.ts";
 import type { NetworkState, SandboxFiles } from "./sandbox-files.ts";
 
@@ -77,7 +77,7 @@ export class Sandboxes {
     try {
       return (await attempt(name)).id;
     } catch (error) {
-      if (statusOf(error) === 409) return (await daemon("create the sandbox", attempt(`${name}_${nameSuffix(this.context)}`))).id;
+      if (getHttpStatus(error) === 409) return (await daemon("create the sandbox", attempt(`${name}_${nameSuffix(this.context)}`))).id;
       throw criErrors.failed("failed to create the sandbox", `Error response from daemon: ${daemonMessage(error)}`);
     }
   }
@@ -107,7 +107,7 @@ export class Sandboxes {
     const found = await this.inDocker(id)
       .inspect()
       .catch((error) => {
-        if (statusOf(error) === 404) throw criErrors.sandboxNotFound(id);
+        if (getHttpStatus(error) === 404) throw criErrors.sandboxNotFound(id);
         throw error;
       });
     if (!isManaged(this.context.labels, "sandbox", found.Config.Labels)) throw criErrors.sandboxNotFound(id);
@@ -119,7 +119,7 @@ export class Sandboxes {
     if (!found) return;
     const state = this.files.loadNetwork(found.Id);
     if (state.networked) {
-      const data = criDataOf<SandboxData>(found.Config.Labels);
+      const data = getCriData<SandboxData>(found.Config.Labels);
       const netns = found.State.Running ? `/proc/${found.State.Pid}/ns/net` : "";
       await this.context.network.remove(podAttachment(found.Id, netns, { metadata: data.metadata, portMappings: [] }));
       this.files.saveNetwork(found.Id, { ...state, networked: false });
@@ -135,7 +135,7 @@ export class Sandboxes {
 
   async status(id: string, verbose: boolean): Promise<PodSandboxStatusResponse> {
     const found = await this.inspect(id);
-    const data = criDataOf<SandboxData>(found.Config.Labels);
+    const data = getCriData<SandboxData>(found.Config.Labels);
     const network = this.files.loadNetwork(found.Id);
     const [ip = "", ...more] = network.ips;
     return {
@@ -153,12 +153,12 @@ export class Sandboxes {
     const isReady = (c: ContainerInfo) => c.State === "running" && isAttachedToNode(this.files.loadNetwork(c.Id));
     return found
       .filter((c) => hasCriData(c.Labels) && !this.unfinished.has(c.Id))
-      .map((c) => toPodSandbox(c.Id, criDataOf<SandboxData>(c.Labels), isReady(c)))
+      .map((c) => toPodSandbox(c.Id, getCriData<SandboxData>(c.Labels), isReady(c)))
       .filter((s) => matchesSandbox(s, filter));
   }
 
   async criData(id: string): Promise<SandboxData> {
-    return criDataOf<SandboxData>((await this.inspect(id)).Config.Labels);
+    return getCriData<SandboxData>((await this.inspect(id)).Config.Labels);
   }
 
   async pid(id: string): Promise<number> {
@@ -210,8 +210,8 @@ export function nameSuffix(context: DockerContext): string {
  */
 function isAttachedToNode({ hostInterfaces = [], hostNetworkPid }: NetworkState): boolean {
   if (hostNetworkPid !== undefined) {
-    const nodeNamespace = namespaceOf(hostNetworkPid, "net");
-    return nodeNamespace === undefined || nodeNamespace === namespaceOf("self", "net");
+    const nodeNamespace = readNamespaceId(hostNetworkPid, "net");
+    return nodeNamespace === undefined || nodeNamespace === readNamespaceId("self", "net");
   }
   return isConnected(hostInterfaces);
 }

@@ -1,7 +1,7 @@
 import { nanos } from "@flotilla/cri";
 import type { Container, ContainerStats } from "@flotilla/cri/messages.ts";
 import { readUsage } from "@flotilla/linux/cgroups.ts";
-import { statusOf } from "./api.ts";
+import { getHttpStatus } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
 interface DockerStats {
@@ -10,7 +10,7 @@ interface DockerStats {
 }
 
 /** Reads a container's CPU time and memory from its cgroup if possible, since this is faster than querying the daemon. */
-export async function statsOf(
+export async function readStats(
   context: DockerContext,
   container: Pick<Container, "id" | "metadata" | "labels" | "annotations">,
 ): Promise<ContainerStats> {
@@ -41,7 +41,7 @@ async function usageFromDaemon(context: DockerContext, id: string): Promise<{ cp
     .stats(query)
     .catch((error) => {
       // One container without statistics must not fail the list of all.
-      if (statusOf(error) !== 404) context.log.warn("could not read the statistics of a container", { container: id, error });
+      if (getHttpStatus(error) !== 404) context.log.warn("could not read the statistics of a container", { container: id, error });
       return {};
     });
   const memory = stats.memory_stats;

@@ -5,7 +5,7 @@ import { criErrors, LAST_OUTPUT_MS, type Session, type StreamOptions } from "@fl
 import type { ExecSyncResponse } from "@flotilla/cri/messages.ts";
 import { readStat } from "@flotilla/process/proc.ts";
 import type Docker from "dockerode";
-import { daemon, statusOf } from "./api.ts";
+import { daemon, getHttpStatus } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
@@ -87,7 +87,7 @@ async function killExec({ log }: DockerContext, exec: Docker.Exec): Promise<void
     const { Running, Pid, ContainerID } = await exec.inspect();
     if (Running && Pid && isInContainer(Pid, ContainerID)) process.kill(Pid, "SIGKILL");
   } catch (error) {
-    const isGone = statusOf(error) === 404 || hasErrorCode(error, "ENOENT", "ESRCH");
+    const isGone = getHttpStatus(error) === 404 || hasErrorCode(error, "ENOENT", "ESRCH");
     if (!isGone) log.warn("could not kill the process of an exec", { error });
   }
 }

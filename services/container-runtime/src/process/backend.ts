@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Clock, FLOTILLA_VERSION, KeyedMutex, type Logger, type Random } from "@flotilla/base";
 import { type Backend, ContainerEvents, dialHost, dialPod, matchesContainer, matchesSandbox, nanos, type PodNetwork } from "@flotilla/cri";
 import { openCgroups } from "@flotilla/linux/cgroups.ts";
-import { namespaceOf } from "@flotilla/process/proc.ts";
+import { readNamespaceId } from "@flotilla/process/proc.ts";
 import { type Container, ContainerState, type ContainerStatus, type PodSandbox, type RuntimeCondition } from "@flotilla/rpc/cri";
 import { attachSession } from "./attach.ts";
 import { Containers, criState } from "./containers.ts";
@@ -89,7 +89,7 @@ function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
     orphans: new Orphans(deps.clock),
     pauseLocks: new KeyedMutex(),
     pidNamespace: config.pidNamespace,
-    nodeNetns: namespaceOf("self", "net") ?? "",
+    nodeNetns: readNamespaceId("self", "net") ?? "",
     canOverlay: overlayCheck(config.rootDir, config.snapshotter),
     sandboxStore,
     containerStore,

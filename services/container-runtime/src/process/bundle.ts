@@ -38,10 +38,10 @@ export interface BundlePlan {
   inUserNamespace: boolean;
 }
 
-export const bundleOf = (dir: string): string => `${dir}/bundle`;
+export const getBundlePath = (dir: string): string => `${dir}/bundle`;
 
 /** The container's own /dev/null. crun changes the owner of a process's stdin, stdout and stderr, so they must never be the node's. */
-export const nullDeviceOf = (dir: string): string => `${bundleOf(dir)}/${BUNDLE.device("null")}`;
+export const getNullDevice = (dir: string): string => `${getBundlePath(dir)}/${BUNDLE.device("null")}`;
 
 /** Makes a bundle. It must run in a new mount namespace. @throws CriError */
 export function mountBundle(plan: BundlePlan): void {
@@ -60,7 +60,7 @@ export function mountBundle(plan: BundlePlan): void {
     );
     mount("", "/", "", MS.REC | MS.SLAVE);
     mountRoot(plan, userNamespace);
-    const bundle = bundleOf(plan.dir);
+    const bundle = getBundlePath(plan.dir);
     for (const [i, volume] of plan.volumes.entries()) {
       attachTree(shared[i] ?? clone(volume), mountPoint(join(bundle, BUNDLE.volume(i)), volume.isFile));
     }
@@ -94,7 +94,7 @@ export function mountPauseBundle(dir: string, spec: Spec, binary: string, ids: I
 
 /** The root of the pod's user namespace can't enter the state directory. crun starts in the bundle, and uses relative paths. */
 function mountBundleDirectory(dir: string): string {
-  const bundle = mountPoint(bundleOf(dir), false);
+  const bundle = mountPoint(getBundlePath(dir), false);
   mount("tmpfs", bundle, "tmpfs", MS.NOSUID | MS.NOEXEC, "mode=711");
   return bundle;
 }

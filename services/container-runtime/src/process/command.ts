@@ -73,7 +73,7 @@ const SIGNALS = constants.signals as Record<string, number>;
 const SIGRTMIN = 34;
 
 /** Returns the number of a container's stop signal. The image's STOPSIGNAL may be "SIGQUIT", "QUIT", "3" or "SIGRTMIN+3". */
-export function stopSignalOf(image: ProcessImage): number {
+export function getStopSignal(image: ProcessImage): number {
   const name = (image.stopSignal ?? "").toUpperCase().replace(/^SIG/, "");
   const realTime = /^RTMIN(?:\+(\d+))?$/.exec(name);
   if (realTime) return SIGRTMIN + Number(realTime[1] ?? 0);

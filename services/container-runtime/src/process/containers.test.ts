@@ -5,20 +5,20 @@ import { after, before, test } from "node:test";
 import { parseCriLine } from "@flotilla/cri";
 import { ContainerState, PodSandboxState } from "@flotilla/cri/messages.ts";
 import {
-  exited,
+  getContainerStatus,
   openStream,
   podConfig,
   runPod,
   skipReason,
   startRuntime,
-  statusOf,
   type TestRuntime,
+  waitForExit,
 } from "@flotilla/cri/testing/runtime.ts";
 import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { eventually } from "@flotilla/testing";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
-const MAIN = programOf("container-runtime");
+const MAIN = getProgram("container-runtime");
 const skip = skipReason("root", "busybox");
 let runtime: TestRuntime;
 
@@ -45,7 +45,7 @@ test("a host-network container runs on the node's file system, and its exit code
     command: ["/bin/sh", "-c", 'echo "out $A"; echo err >&2; exit 7'],
     envs: [{ key: "A", value: "it's" }],
   });
-  const status = await exited(runtime, id);
+  const status = await waitForExit(runtime, id);
   assert.equal(status.exitCode, 7);
   assert.equal(status.reason, "Error");
   assert.ok(BigInt(status.finishedAt) >= BigInt(status.startedAt) && BigInt(status.startedAt) >= BigInt(status.createdAt));
@@ -57,7 +57,7 @@ test("a missing executable is rejected before anything runs, with the usual mess
   const pod = await host();
   await assert.rejects(pod.run({ ...image, command: ["no-such-program"] }), /exec: "no-such-program": executable file not found in \$PATH/);
   const [container] = (await runtime.call("listContainers", { filter: { podSandboxId: pod.id } })).containers;
-  const status = await statusOf(runtime, container.id);
+  const status = await getContainerStatus(runtime, container.id);
   assert.equal(status.state, ContainerState.CONTAINER_EXITED);
   assert.equal(status.exitCode, 128);
   assert.equal(status.reason, "StartError");
@@ -79,7 +79,7 @@ test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its 
   const handlesSigterm = await pod.run({ ...image, command: ["sh", "-c", "trap 'exit 3' TERM; echo ready; while :; do sleep 0.02; done"] });
   await eventually("the trap is set", async () => existsSync(join(pod.config.logDirectory, "c1/0.log")) && logOf(pod).includes("ready"));
   await runtime.call("stopContainer", { containerId: handlesSigterm, timeout: 10 });
-  assert.equal((await statusOf(runtime, handlesSigterm)).exitCode, 3);
+  assert.equal((await getContainerStatus(runtime, handlesSigterm)).exitCode, 3);
   const marker = join(runtime.dir, "child-pid");
   const ignoresSigterm = await pod.run({
     ...image,
@@ -87,7 +87,7 @@ test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its 
   });
   const child = await eventually("the child is there", async () => existsSync(marker) && readFileSync(marker, "utf8").trim());
   await runtime.call("stopContainer", { containerId: ignoresSigterm, timeout: 1 });
-  assert.equal((await statusOf(runtime, ignoresSigterm)).exitCode, 137);
+  assert.equal((await getContainerStatus(runtime, ignoresSigterm)).exitCode, 137);
   await eventually(
     "the child has exited",
     async () => !existsSync(`/proc/${child}`) || /\) Z /.test(readFileSync(`/proc/${child}/stat`, "utf8")),
@@ -104,7 +104,7 @@ test("containers keep running across a runtime restart, and no log line is lost 
   assert.equal((await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info, before);
   await eventually("the container keeps logging", () => contents(logOf(pod), "stdout").length > 10);
   writeFileSync(stop, "");
-  const status = await exited(runtime, id);
+  const status = await waitForExit(runtime, id);
   assert.equal(status.exitCode, 5);
   const lines = contents(logOf(pod), "stdout");
   const count = Number(lines.pop());
@@ -120,7 +120,7 @@ test("the exit code of a container that exited while the runtime was down is rep
   const id = await pod.run({ ...image, command: ["sh", "-c", "sleep 0.3; echo last; exit 9"] });
   await runtime.restart();
   await new Promise((resolve) => setTimeout(resolve, 400));
-  const status = await exited(runtime, id);
+  const status = await waitForExit(runtime, id);
   assert.equal(status.exitCode, 9);
   assert.deepEqual(contents(logOf(pod), "stdout"), ["last"]);
 });
@@ -131,7 +131,7 @@ test("a container whose process is killed by SIGKILL has the exit code 137", { s
   const { pid } = JSON.parse((await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info);
   assert.match(readFileSync(`/proc/${pid}/cmdline`, "utf8"), /^sleep\0/);
   process.kill(pid, "SIGKILL");
-  assert.equal((await exited(runtime, id)).exitCode, 137);
+  assert.equal((await waitForExit(runtime, id)).exitCode, 137);
 });
 
 test("exec over a WebSocket carries stdout, stderr, the exit code, and EOF on stdin (v5)", { skip }, async () => {
@@ -196,7 +196,7 @@ test("attach carries input and new output, and with stdinOnce stdin is closed wi
   stream.send(255, Uint8Array.of(0));
   await stream.closed;
   assert.equal(stream.text(1), "got one\nend\n");
-  assert.equal((await exited(runtime, id)).exitCode, 0);
+  assert.equal((await waitForExit(runtime, id)).exitCode, 0);
 });
 
 test("without stdinOnce, closing stdin detaches the client, and the next one can continue", { skip }, async () => {
@@ -215,7 +215,7 @@ test("without stdinOnce, closing stdin detaches the client, and the next one can
 test("a container can have its own terminal", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sh", "-c", "tty; [ -t 2 ] && echo an error >&2; exit 2"], tty: true });
-  assert.equal((await exited(runtime, id)).exitCode, 2);
+  assert.equal((await waitForExit(runtime, id)).exitCode, 2);
   const [name, error] = contents(logOf(pod), "stdout");
   assert.match(name!, /^\/dev\/pts\/\d+/);
   assert.match(error!, /^an error/, "stderr is the terminal, too");
@@ -262,7 +262,7 @@ test("stop and remove are idempotent, and unknown IDs are NotFound", { skip }, a
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sleep", "1000"] });
   for (let i = 0; i < 2; i++) await runtime.call("stopPodSandbox", { podSandboxId: pod.id });
-  assert.equal((await statusOf(runtime, id)).state, ContainerState.CONTAINER_EXITED);
+  assert.equal((await getContainerStatus(runtime, id)).state, ContainerState.CONTAINER_EXITED);
   const { status } = await runtime.call("podSandboxStatus", { podSandboxId: pod.id });
   assert.equal(status.state, PodSandboxState.SANDBOX_NOTREADY);
   for (let i = 0; i < 2; i++) await runtime.call("removePodSandbox", { podSandboxId: pod.id });
@@ -292,7 +292,7 @@ test("a missing hostPath directory is created, as in Docker and containerd", { s
     command: ["sh", "-c", "echo x > /data/file"],
     mounts: [{ containerPath: "/data", hostPath }],
   });
-  await exited(runtime, id);
+  await waitForExit(runtime, id);
   assert.equal(readFileSync(join(hostPath, "file"), "utf8"), "x\n");
 });
 
@@ -304,7 +304,7 @@ test("volumes mounted over the node's file system are only visible to the contai
   const target = "/var/run/secrets/flotilla-test/deep";
   const command = ["sh", "-c", `cat ${target}/token; touch ${target}/new; touch /flotilla-test-mark; ls -d /flotilla-test-mark`];
   const id = await pod.run({ ...image, command, mounts: [{ containerPath: target, hostPath: volume, readonly: true }] });
-  await exited(runtime, id);
+  await waitForExit(runtime, id);
   assert.deepEqual(contents(logOf(pod), "stdout"), ["secret/flotilla-test-mark"]);
   assert.match(contents(logOf(pod), "stderr").join(), /Read-only file system/);
   assert.ok(!existsSync("/flotilla-test-mark") && !existsSync(target));

@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { criErrors } from "@flotilla/cri";
 import { signal } from "@flotilla/process/proc.ts";
 import { type ContainerConfig, ContainerState, NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
-import { stopSignalOf } from "./command.ts";
+import { getStopSignal } from "./command.ts";
 import { ContainerLogs } from "./container-logs.ts";
 import { findContainer, newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
 import { removeState } from "./crun.ts";
@@ -121,7 +121,7 @@ export class Containers {
     const { phase } = this.refresh(record);
     if (phase.kind !== "running") return;
     if (timeoutSeconds > 0) {
-      signal(phase.main, stopSignalOf(record.image));
+      signal(phase.main, getStopSignal(record.image));
       if (await this.exits.wait(record, timeoutSeconds * 1000)) return;
     }
     await this.exits.kill(record);

@@ -84,4 +84,4 @@ export function isHostNetwork(sandbox: SandboxState): boolean {
   return sandbox.config.linux?.securityContext?.namespaceOptions?.network === NODE;
 }
 
-export const hostnameOf = (sandbox: SandboxState): string => (isHostNetwork(sandbox) ? hostname() : sandbox.config.hostname);
+export const getHostname = (sandbox: SandboxState): string => (isHostNetwork(sandbox) ? hostname() : sandbox.config.hostname);

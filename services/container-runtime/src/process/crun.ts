@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { type NonEmpty, unlessErrorCode } from "@flotilla/base";
 import { tool } from "@flotilla/cri";
 import { hasOtherUsers, inUserNamespace } from "@flotilla/process/proc.ts";
-import { bundleOf } from "./bundle.ts";
+import { getBundlePath } from "./bundle.ts";
 import type { ProcessContext } from "./context.ts";
 import { boundingSet } from "./spec/capabilities.ts";
 import type { NodeFacts } from "./spec/input.ts";
@@ -37,7 +37,7 @@ export function runCommand({ rootDir, node }: ProcessContext, id: string, dir: s
     ...crun(rootDir),
     `--log=${dir}/${LOG_FILE}`,
     "run",
-    `--bundle=${bundleOf(dir)}`,
+    `--bundle=${getBundlePath(dir)}`,
     `--pid-file=${dir}/${PID_FILE}`,
     // A user other than the host's root may only have 200 keys.
     ...(node.inUserNamespace ? ["--no-new-keyring"] : []),
@@ -49,7 +49,7 @@ export function runCommand({ rootDir, node }: ProcessContext, id: string, dir: s
 
 /** Returns the command that starts a container, and exits while it keeps running. Errors go to stderr. */
 export function detachedRunCommand({ rootDir }: ProcessContext, id: string, dir: string): NonEmpty<string> {
-  return [...crun(rootDir), "run", "--detach", "--no-new-keyring", `--bundle=${bundleOf(dir)}`, `--pid-file=${dir}/${PID_FILE}`, id];
+  return [...crun(rootDir), "run", "--detach", "--no-new-keyring", `--bundle=${getBundlePath(dir)}`, `--pid-file=${dir}/${PID_FILE}`, id];
 }
 
 /** Returns the command that runs a process in a container, and exits with its exit code. Relative paths start at its working directory. */

@@ -1,6 +1,6 @@
 import { closeSync } from "node:fs";
 import type { Socket } from "node:net";
-import { anonymousPipe, readerOf, writerOf } from "./pipes.ts";
+import { anonymousPipe, createPipeReader, createPipeWriter } from "./pipes.ts";
 
 const NAMES = ["stdin", "stdout", "stderr"] as const;
 type Name = (typeof NAMES)[number];
@@ -22,7 +22,7 @@ export function openStreams(requested: Partial<Record<Name, boolean>>, uid: numb
   for (const name of NAMES.filter((name) => requested[name])) {
     const { reader, writer } = anonymousPipe(uid);
     childFds[name] = name === "stdin" ? reader : writer;
-    parentEnds[name] = name === "stdin" ? writerOf(writer) : readerOf(reader);
+    parentEnds[name] = name === "stdin" ? createPipeWriter(writer) : createPipeReader(reader);
   }
   for (const stream of Object.values(parentEnds)) stream.on("error", () => {}); // the command may exit without reading all input
   const outputs = [parentEnds.stdout, parentEnds.stderr].filter((stream) => stream !== undefined);

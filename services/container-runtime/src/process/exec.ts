@@ -1,25 +1,25 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { type Clock, isNonEmpty, type NonEmpty } from "@flotilla/base";
-import { criErrors, exitCode, rootfsLayersOf, type Session, type StreamOptions, TOOL_ENV, tool } from "@flotilla/cri";
+import { criErrors, exitCode, getRootfsLayers, type Session, type StreamOptions, TOOL_ENV, tool } from "@flotilla/cri";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
 import { ConsoleSocket } from "@flotilla/linux/console.ts";
-import { childrenOf, namespaceOf, type ProcessId } from "@flotilla/process/proc.ts";
+import { listChildren, type ProcessId, readNamespaceId } from "@flotilla/process/proc.ts";
 import { type ExecSyncResponse, NamespaceMode } from "@flotilla/rpc/cri";
-import { nullDeviceOf } from "./bundle.ts";
+import { getNullDevice } from "./bundle.ts";
 import { checkExecutable } from "./command.ts";
 import type { Containers } from "./containers.ts";
 import { newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
 import { execCommand } from "./crun.ts";
 import { type CommandStreams, openStreams } from "./exec-streams.ts";
-import { applyLimits, execLine, type Limits, limitsOf, withEnvironment } from "./launch-script.ts";
+import { applyLimits, execLine, getLimits, type Limits, withEnvironment } from "./launch-script.ts";
 import { identify } from "./pids.ts";
 import { planProcess } from "./plan.ts";
 import type { ProcessInput } from "./spec/input.ts";
 import { processSpec } from "./spec/spec.ts";
 import { pollUntil } from "./start.ts";
 import { killRelay, resizeRelay, startRelay } from "./terminal.ts";
-import { idRangeOf, toNodeId } from "./user-namespace.ts";
+import { getIdRange, toNodeId } from "./user-namespace.ts";
 
 /** The most that ExecSync returns of each stream. Other runtimes have the same limit. */
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
@@ -69,12 +69,12 @@ async function startCommand(
   const { env, cwd } = process;
   const dir = realpathSync(context.containerStore.path(record.id));
   // The executable may have been installed after the container started.
-  const tree = [`${dir}/layer/upper`, `${dir}/root`, ...rootfsLayersOf(record.image)];
+  const tree = [`${dir}/layer/upper`, `${dir}/root`, ...getRootfsLayers(record.image)];
   const mounted = ["/dev", ...record.config.mounts.map(({ containerPath }) => containerPath)];
   checkExecutable(tree, command[0], env, cwd, mounted);
   const name = `exec-${newId(context.random).slice(0, 32)}`;
-  const streams = openStreams(options, toNodeId(idRangeOf(sandbox.config), process.user.uid));
-  const plan = { id: record.id, dir, name, process, limits: limitsOf(record), main };
+  const streams = openStreams(options, toNodeId(getIdRange(sandbox.config), process.user.uid));
+  const plan = { id: record.id, dir, name, process, limits: getLimits(record), main };
   const closeStreams = () => {
     for (const stream of [streams.stdin, streams.stdout, streams.stderr]) stream?.destroy();
   };
@@ -113,7 +113,7 @@ async function byCrun(context: ProcessContext, plan: ExecPlan, crun: ProcessId, 
       ...applyLimits(plan.limits),
       execLine([...enter(crun.pid, ["mnt", "pid"], dir), ...execCommand(context, plan.id, name, socketName)]),
     ];
-    const nullDevice = openSync(`/proc/${crun.pid}/root${nullDeviceOf(dir)}`, "r+");
+    const nullDevice = openSync(`/proc/${crun.pid}/root${getNullDevice(dir)}`, "r+");
     const [input, output, errors] = streams.descriptors;
     // With a terminal, crun only writes its own errors.
     const stdio = (consoleSocket ? [undefined, output, output] : [input, output, errors]).map((fd) => fd ?? nullDevice);
@@ -177,7 +177,7 @@ function byNsenter({ clock }: ProcessContext, { dir, name, process, limits, main
 
 /** Returns the prefix that runs a command in those namespaces of a process that differ from the runtime's. */
 function enter(pid: number, kinds: (keyof typeof NSENTER_FLAGS)[], cwd: string): string[] {
-  const flags = kinds.filter((kind) => namespaceOf(pid, kind) !== namespaceOf("self", kind)).map((kind) => NSENTER_FLAGS[kind]);
+  const flags = kinds.filter((kind) => readNamespaceId(pid, kind) !== readNamespaceId("self", kind)).map((kind) => NSENTER_FLAGS[kind]);
   return [tool("nsenter"), `--target=${pid}`, ...flags, `--wd=/proc/${pid}/root${cwd}`, "--"];
 }
 
@@ -235,8 +235,8 @@ function killCommand(clock: Clock, child: ChildProcess, main: ProcessId): void {
     if (pid) tryKill(-pid);
     return;
   }
-  const mounts = namespaceOf(main.pid, "mnt");
-  const inside = descendants(pid).filter((descendant) => namespaceOf(descendant, "mnt") === mounts);
+  const mounts = readNamespaceId(main.pid, "mnt");
+  const inside = descendants(pid).filter((descendant) => readNamespaceId(descendant, "mnt") === mounts);
   for (const descendant of inside) tryKill(descendant);
   const killAll = () => [...descendants(pid), -pid].forEach(tryKill);
   const timer = clock.setTimeout(killAll, inside.length === 0 ? 0 : KILL_GROUP_MS);
@@ -244,7 +244,7 @@ function killCommand(clock: Clock, child: ChildProcess, main: ProcessId): void {
 }
 
 function descendants(pid: number): number[] {
-  const children = childrenOf(pid);
+  const children = listChildren(pid);
   return [...children.flatMap(descendants), ...children];
 }
 

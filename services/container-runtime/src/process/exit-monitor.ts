@@ -1,6 +1,6 @@
 import { hasErrorCode, sleep } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
-import { childrenOf, isAlive, readStat, signal } from "@flotilla/process/proc.ts";
+import { isAlive, listChildren, readStat, signal } from "@flotilla/process/proc.ts";
 import { LinuxContainerResources } from "@flotilla/rpc/cri";
 import type { ContainerLogs } from "./container-logs.ts";
 import type { ProcessContext } from "./context.ts";
@@ -50,7 +50,7 @@ export class ExitMonitor {
     if (alive && !exit) {
       // In the node's PID namespace, crun inherits the processes that the command leaves behind, and waits for them.
       if (phase.crun && !isAlive(phase.main) && isAlive(phase.crun)) {
-        for (const pid of childrenOf(phase.crun.pid)) signal(readStat(pid), "SIGKILL");
+        for (const pid of listChildren(phase.crun.pid)) signal(readStat(pid), "SIGKILL");
       }
       return record;
     }

@@ -8,7 +8,7 @@ import { readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { unlessErrorCode } from "@flotilla/base";
-import { CriError, isNodeRootfs, rootfsLayersOf } from "@flotilla/cri";
+import { CriError, getRootfsLayers, isNodeRootfs } from "@flotilla/cri";
 import {
   type AddonContainer,
   HOST_ACCESS_DENIED,
@@ -47,7 +47,7 @@ export class HostAccessGuard {
 
   /** Checks that another process may enter a container. */
   checkEntry(sandbox: PodSandboxConfig, { image }: GuardedContainer): void {
-    if (isStatic(sandbox) || isNodeRootfs(rootfsLayersOf(image))) deny("entering a container of a static pod or a cluster component");
+    if (isStatic(sandbox) || isNodeRootfs(getRootfsLayers(image))) deny("entering a container of a static pod or a cluster component");
   }
 
   /** Returns the configuration with which a new container runs. */
@@ -64,7 +64,7 @@ export class HostAccessGuard {
       if (!image && !resolvesInto(hostPath, podDir) && !resolvesInto(hostPath, policy.volumesDir)) deny(`a mount of ${hostPath}`);
     }
 
-    const addon = isNodeRootfs(rootfsLayersOf(image)) ? matchAddon(policy, container, podDir) : undefined;
+    const addon = isNodeRootfs(getRootfsLayers(image)) ? matchAddon(policy, container, podDir) : undefined;
     if (!addon?.privileged) checkPrivileges(config);
 
     const hostMounts = addon?.hostDirs.map((path) => Mount.create({ hostPath: path, containerPath: path, readonly: true })) ?? [];

@@ -2,16 +2,16 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { exited, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
-import { imageOf, layerOf } from "@flotilla/oci/testing/images.ts";
+import { podConfig, runPod, skipReason, startRuntime, type TestRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
+import { createLayer, createTestImage } from "@flotilla/oci/testing/images.ts";
 import { startRegistry } from "@flotilla/oci/testing/registry.ts";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");
 let runtime: TestRuntime;
 
 before(async () => {
-  if (!skip) runtime = await startRuntime(programOf("container-runtime"), { isolated: false, subnet: "10.251.12.0/24" });
+  if (!skip) runtime = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.12.0/24" });
 });
 after(async () => runtime?.stop());
 
@@ -23,8 +23,8 @@ const sh = async (containerId: string, script: string) => {
 
 test("images are mounted as volumes, as a whole or in part, and their files stay after the image's removal", { skip }, async () => {
   const registry = await startRegistry();
-  const layers = [await layerOf(["a/one", "1"], ["a/gone"]), await layerOf(["a/two", "2"], ["a/.wh.gone"])];
-  registry.push("data:1", imageOf(layers));
+  const layers = [await createLayer(["a/one", "1"], ["a/gone"]), await createLayer(["a/two", "2"], ["a/.wh.gone"])];
+  registry.push("data:1", createTestImage(layers));
   const image = { image: `${registry.host}/data:1` };
   const { imageRef } = await runtime.image("pullImage", { image });
   registry.close();
@@ -41,14 +41,17 @@ test("images are mounted as volumes, as a whole or in part, and their files stay
 
 test("where overlayfs can't be used, each container gets a copy of its image", { skip }, async () => {
   const args = ["--snapshotter", "native", "--cgroup-parent", `flotilla-test-copy-${process.pid}`];
-  const other = await startRuntime(programOf("container-runtime"), { isolated: false, subnet: "10.251.6.0/24", args });
+  const other = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.6.0/24", args });
   try {
     const pod = await runPod(other, podConfig(other, {}, true));
     const command = (script: string) => ({ ...busybox, command: ["sh", "-c", script] });
     const first = await pod.run(command("echo one > /mark; cat /mark; exit 3"));
-    assert.equal((await exited(other, first)).exitCode, 3);
+    assert.equal((await waitForExit(other, first)).exitCode, 3);
     const readonly = { linux: { securityContext: { readonlyRootfs: true } } };
-    assert.equal((await exited(other, await pod.run({ ...command("[ ! -e /mark ] && ! touch /x && exit 4"), ...readonly }))).exitCode, 4);
+    assert.equal(
+      (await waitForExit(other, await pod.run({ ...command("[ ! -e /mark ] && ! touch /x && exit 4"), ...readonly }))).exitCode,
+      4,
+    );
   } finally {
     await other.stop();
   }

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { criErrors, rootfsLayersOf, type StoredImage } from "@flotilla/cri";
+import { criErrors, getRootfsLayers, type StoredImage } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import type { Mount } from "@flotilla/rpc/cri";
 import type { ProcessContext } from "./context.ts";
@@ -37,7 +37,7 @@ export async function useImages(
       const why = `only pods in the namespace ${namespaces.join(", ")} may use it, not those in ${namespace}`;
       throw criErrors.failed(`image "${name}"`, why);
     }
-    return rootfsLayersOf(image);
+    return getRootfsLayers(image);
   };
   use(id, rootImage.name, rootImage);
   const trees: Record<string, readonly string[]> = {};

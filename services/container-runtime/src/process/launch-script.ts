@@ -71,7 +71,7 @@ export interface Limits {
   oom_score_adj: number;
 }
 
-export const limitsOf = ({ cgroups, config }: ContainerRecord): Limits => ({
+export const getLimits = ({ cgroups, config }: ContainerRecord): Limits => ({
   cgroups,
   oom_score_adj: config.linux?.resources?.oomScoreAdj ?? 0,
 });

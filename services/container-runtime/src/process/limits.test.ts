@@ -4,15 +4,15 @@ import { existsSync, readFileSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { LinuxContainerResources } from "@flotilla/cri/messages.ts";
-import { exited, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
+import { podConfig, runPod, skipReason, startRuntime, type TestRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
 import { eventually } from "@flotilla/testing";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");
 let runtime: TestRuntime;
 
 before(async () => {
-  if (!skip) runtime = await startRuntime(programOf("container-runtime"), { isolated: false, subnet: "10.251.14.0/24" });
+  if (!skip) runtime = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.14.0/24" });
 });
 after(async () => runtime?.stop());
 
@@ -27,7 +27,7 @@ test("limits and usage are those of the container's cgroup", { skip }, async () 
   const hog = ["dd", "if=/dev/zero", "of=/dev/null", "bs=200M", "count=1"];
   const id = await pod.run({ ...image, command: hog, linux: { resources } });
   if (!enforced) return runtime.call("stopContainer", { containerId: id, timeout: 0 });
-  const terminated = await exited(runtime, id);
+  const terminated = await waitForExit(runtime, id);
   assert.equal(terminated.exitCode, 137);
   assert.equal(terminated.reason, "OOMKilled");
   const idle = await pod.run({ ...image, command: ["sh", "-c", "i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 1000"] });
@@ -66,7 +66,7 @@ async function limitedPod() {
 test("a pod's CPU limit can be lowered below that of an exited container", { skip }, async (t) => {
   const pod = await limitedPod();
   if (!pod) return t.skip("cgroups can't be written");
-  await exited(runtime, await pod.run({ ...image, command: ["true"], linux: { resources: { cpuQuota: 50_000 } } }));
+  await waitForExit(runtime, await pod.run({ ...image, command: ["true"], linux: { resources: { cpuQuota: 50_000 } } }));
   await runtime.call("updatePodSandboxResources", { podSandboxId: pod.id, resources: { cpuQuota: 20_000 } });
   assert.equal(pod.quota(), 20_000);
 });
@@ -75,6 +75,6 @@ test("a pod in the host's network gets its limits back if a reboot has removed i
   const pod = await limitedPod();
   if (!pod) return t.skip("cgroups can't be written");
   for (const directory of pod.directories) rmdirSync(directory);
-  await exited(runtime, await pod.run({ ...image, command: ["true"] }));
+  await waitForExit(runtime, await pod.run({ ...image, command: ["true"] }));
   assert.equal(pod.quota(), 50_000);
 });

@@ -1,10 +1,10 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { normalize } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
-import { criErrors, isNodeRootfs, rootfsLayersOf } from "@flotilla/cri";
+import { criErrors, getRootfsLayers, isNodeRootfs } from "@flotilla/cri";
 import { mountFlags } from "@flotilla/linux/mounts.ts";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
-import { mountOf, mountTable } from "@flotilla/process/mount-table.ts";
+import { findMount, mountTable } from "@flotilla/process/mount-table.ts";
 import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
 import type { PlannedMount } from "./image-volumes.ts";
 import { isInNodeDirectory } from "./node-directories.ts";
@@ -34,7 +34,7 @@ export function isIdentity(mounts: Mount[]): boolean {
 /** Whether a container runs in the node's file system and network, as the cluster's components do. */
 export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean): boolean {
   const mounts = config.mounts.filter((mount) => !isInNodeDirectory(image, mount));
-  return hostNetwork && isNodeRootfs(rootfsLayersOf(image)) && isIdentity(mounts) && !config.linux?.securityContext?.readonlyRootfs;
+  return hostNetwork && isNodeRootfs(getRootfsLayers(image)) && isIdentity(mounts) && !config.linux?.securityContext?.readonlyRootfs;
 }
 
 /**
@@ -77,7 +77,7 @@ export function planVolumes(tree: readonly string[], mounts: readonly PlannedMou
 }
 
 function requireShared({ hostPath, containerPath }: Mount): void {
-  const point = mountOf(mountTable(readFileSync("/proc/self/mountinfo", "utf8")), realpathSync(hostPath));
+  const point = findMount(mountTable(readFileSync("/proc/self/mountinfo", "utf8")), realpathSync(hostPath));
   if (point && !point.shared) {
     throw criErrors.failed(`mount ${containerPath}`, `path "${hostPath}" is mounted on "${point.path}" but it is not a shared mount`);
   }

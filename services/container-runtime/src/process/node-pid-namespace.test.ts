@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { after, before, test } from "node:test";
-import { podConfig, runPod, skipReason, startRuntime, statusOf, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
-import { childrenOf, commandLine } from "@flotilla/process/proc.ts";
+import { getContainerStatus, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
+import { commandLine, listChildren } from "@flotilla/process/proc.ts";
 import { eventually } from "@flotilla/testing";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");
 const NODE = 2; // NamespaceMode.NODE
@@ -14,8 +14,8 @@ let runtime: TestRuntime;
 before(async () => {
   if (skip) return;
   node = spawn("unshare", ["--pid", "--fork", "--kill-child", "sleep", "4321"], { stdio: "ignore" });
-  const first = await eventually("PID 1 of the node", async () => childrenOf(node.pid!)[0]);
-  const main = programOf("container-runtime");
+  const first = await eventually("PID 1 of the node", async () => listChildren(node.pid!)[0]);
+  const main = getProgram("container-runtime");
   const args = ["--pid-namespace", `/proc/${first}/ns/pid`];
   runtime = await startRuntime(main, { isolated: false, subnet: "10.251.11.0/24", args });
 });
@@ -54,6 +54,6 @@ test("a container with hostPID sees the processes of all pods on its node, and n
     const { info } = await runtime.call("containerStatus", { containerId: id, verbose: true });
     assert.equal(commandLine(JSON.parse(info.info).pid), `sleep\0${seconds}\0`);
     await runtime.call("stopContainer", { containerId: id, timeout: 0 });
-    assert.equal((await statusOf(runtime, id)).exitCode, 137);
+    assert.equal((await getContainerStatus(runtime, id)).exitCode, 137);
   }
 });

@@ -10,7 +10,7 @@ const WAIT_MS = 5;
 const MAX_CHUNKS = 16;
 
 /** The path of the pipe whose contents are moved to the file `path`. */
-export const pipeOf = (path: string): string => `${path}.pipe`;
+export const getPipePath = (path: string): string => `${path}.pipe`;
 
 /**
  * Copies a container's output from a pipe to a regular file, which `LogPump` and `kubectl attach` read. Invariants:
@@ -26,7 +26,7 @@ export class OutputPipe {
 
   /** @param path the file; the pipe next to it exists already */
   constructor(path: string, clock: Clock) {
-    this.fd = openSync(pipeOf(path), constants.O_RDONLY | constants.O_NONBLOCK);
+    this.fd = openSync(getPipePath(path), constants.O_RDONLY | constants.O_NONBLOCK);
     this.file = openSync(path, "a", 0o640);
     const callback = (size: number): boolean => {
       this.append(BUFFER.subarray(0, size));
@@ -71,6 +71,6 @@ export class OutputPipe {
 export function followPipes(directory: string, clock: Clock): OutputPipe[] {
   return ["stdout", "stderr"]
     .map((name) => `${directory}/${name}`)
-    .filter((path) => existsSync(pipeOf(path)))
+    .filter((path) => existsSync(getPipePath(path)))
     .map((path) => new OutputPipe(path, clock));
 }

@@ -3,14 +3,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { parseCriLine } from "@flotilla/cri";
-import { exited, openStream, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { openStream, podConfig, runPod, skipReason, startRuntime, type TestRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");
 let runtime: TestRuntime;
 
 before(async () => {
-  const main = programOf("container-runtime");
+  const main = getProgram("container-runtime");
   if (!skip) runtime = await startRuntime(main, { isolated: false, subnet: "10.251.10.0/24" });
 });
 after(async () => runtime?.stop());
@@ -30,7 +30,7 @@ test("a process that reopens /dev/stdout and /dev/stderr loses no output, whatev
       ...sh("echo a; echo b > /dev/stdout; echo c; echo 1 > /dev/stderr; echo 2 > /dev/stderr; echo 3 >&2"),
       linux: { securityContext: { runAsUser: { value: uid } } },
     });
-    assert.equal((await exited(runtime, id)).exitCode, 0);
+    assert.equal((await waitForExit(runtime, id)).exitCode, 0);
     assert.deepEqual(linesOf(own, "stdout"), ["a", "b", "c"]);
     assert.deepEqual(linesOf(own, "stderr"), ["1", "2", "3"]);
   }
@@ -39,7 +39,7 @@ test("a process that reopens /dev/stdout and /dev/stderr loses no output, whatev
 test("an unprivileged user can reopen its container's terminal", { skip }, async () => {
   const own = await pod();
   const id = await own.run({ ...sh("echo seen > /dev/stdout"), tty: true, linux: { securityContext: { runAsUser: { value: 1000 } } } });
-  assert.equal((await exited(runtime, id)).exitCode, 0);
+  assert.equal((await waitForExit(runtime, id)).exitCode, 0);
   assert.deepEqual(linesOf(own, "stdout"), ["seen\r"]);
 });
 
@@ -47,7 +47,7 @@ test("the last output of a container that exits while the runtime is down is in 
   const own = await pod();
   const id = await own.run(sh("echo first; sleep 0.5; echo last; exit 4"));
   await runtime.restart();
-  assert.equal((await exited(runtime, id)).exitCode, 4);
+  assert.equal((await waitForExit(runtime, id)).exitCode, 4);
   assert.deepEqual(linesOf(own, "stdout"), ["first", "last"]);
 });
 

@@ -13,11 +13,11 @@ import { mountPauseBundle } from "./bundle.ts";
 import type { ProcessContext } from "./context.ts";
 import { detachedRunCommand, PID_FILE, removeState, withoutTimestamps } from "./crun.ts";
 import { inPidNamespace, withOwnProc } from "./launch-script.ts";
-import { identify, pidsOf } from "./pids.ts";
+import { identify, readPids } from "./pids.ts";
 import { pauseSpec, sharesPids } from "./spec/pause.ts";
 import type { SandboxState } from "./state.ts";
 import { validateSysctls } from "./sysctls.ts";
-import { idRangeOf } from "./user-namespace.ts";
+import { getIdRange } from "./user-namespace.ts";
 
 const START_TIMEOUT_MS = 120_000;
 
@@ -30,7 +30,7 @@ export async function startPause(context: ProcessContext, { id, config }: Sandbo
   mkdirSync(context.sandboxStore.path(id), { recursive: true });
   const dir = realpathSync(context.sandboxStore.path(id));
   const binary = installPause(context.rootDir);
-  const ids = idRangeOf(config);
+  const ids = getIdRange(config);
   const spec = pauseSpec({ node: context.node, config, ids, binary });
   // The pod's PID namespace is nested in the node's.
   const isNested = sharesPids(config) && context.pidNamespace !== "";
@@ -73,5 +73,5 @@ function findNested(pidOnNode: string, rootDevice: number): number | undefined {
   const hasRoot = (pid: number) => unlessErrorCode(PROCESS_GONE_OR_FOREIGN, () => statSync(`/proc/${pid}/root`))?.dev === rootDevice;
   return readdirSync("/proc")
     .map(Number)
-    .find((pid) => pid > 0 && pidsOf(pid).at(-2) === pidOnNode && hasRoot(pid));
+    .find((pid) => pid > 0 && readPids(pid).at(-2) === pidOnNode && hasRoot(pid));
 }

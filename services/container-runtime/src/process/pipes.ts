@@ -41,10 +41,10 @@ export function anonymousPipe(uid: number): { reader: number; writer: number } {
 }
 
 /** Returns a stream that ends when no process has the pipe open for writing any more. */
-export const readerOf = (fd: number): Socket => new Socket({ fd, readable: true, writable: false });
+export const createPipeReader = (fd: number): Socket => new Socket({ fd, readable: true, writable: false });
 
 /** Returns a stream that closes the pipe when it is ended. */
-export function writerOf(fd: number): Socket {
+export function createPipeWriter(fd: number): Socket {
   const stream = new Socket({ fd, readable: false, writable: true });
   // A pipe has no half-closed state, so it has to be closed as a whole.
   return stream.once("finish", () => stream.destroy());

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, posix } from "node:path";
 import type { NonEmpty } from "@flotilla/base";
-import { criErrors, isNodeRootfs, rootfsLayersOf } from "@flotilla/cri";
+import { criErrors, getRootfsLayers, isNodeRootfs } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import {
   type ContainerConfig,
@@ -13,17 +13,17 @@ import {
   NamespaceMode,
   SecurityProfile_ProfileType,
 } from "@flotilla/rpc/cri";
-import { type BundlePlan, bundleOf } from "./bundle.ts";
+import { type BundlePlan, getBundlePath } from "./bundle.ts";
 import { checkExecutable, resolveArgv, resolveEnv } from "./command.ts";
-import { hostnameOf, isHostNetwork, type ProcessContext, pausePid, requireContainer, requireSandbox } from "./context.ts";
+import { getHostname, isHostNetwork, type ProcessContext, pausePid, requireContainer, requireSandbox } from "./context.ts";
 import { nodeDevices } from "./devices.ts";
 import { type PlannedMount, planImageVolumes } from "./image-volumes.ts";
 import { isPlain, planVolumes } from "./mounts.ts";
-import { shmOf } from "./shm.ts";
+import { getShmDirectory } from "./shm.ts";
 import { BUNDLE, needsNodev, type ProcessInput, type SharedNamespace, type Volume } from "./spec/input.ts";
 import { containerSpec } from "./spec/spec.ts";
 import type { ContainerRecord, SandboxState } from "./state.ts";
-import { idRangeOf } from "./user-namespace.ts";
+import { getIdRange } from "./user-namespace.ts";
 import { containerUser } from "./users.ts";
 
 /** Our kubelet lists the checked paths of a container's mounts here. */
@@ -52,12 +52,12 @@ export function planContainer(context: ProcessContext, record: ContainerRecord, 
   const plain = isPlain(record, isHostNetwork(sandbox));
   const mounted = plain ? [] : config.mounts.map(({ containerPath }) => containerPath);
   const { env, cwd } = process;
-  checkExecutable(rootfsLayersOf(image), args[0], env, cwd, mounted);
+  checkExecutable(getRootfsLayers(image), args[0], env, cwd, mounted);
   if (plain) return { dir, process, bundle: undefined };
   rejectUnsupported(config);
-  const ids = idRangeOf(sandbox.config);
+  const ids = getIdRange(sandbox.config);
   if (ids && !overlay) throw criErrors.unsupported("pods with their own user namespace need overlayfs, which doesn't work here");
-  const tree = rootfsLayersOf(image);
+  const tree = getRootfsLayers(image);
   const { mounts, overlays } = planImageVolumes(dir, mountsOf(context, config, sandbox), record.volumeImages ?? {});
   const imageVolumes = declaredVolumes(record);
   const declared = imageVolumes.map((path) => declaredMount(tree, dir, path));
@@ -66,7 +66,7 @@ export function planContainer(context: ProcessContext, record: ContainerRecord, 
   const namespaces = namespacesToJoin(context, sandbox, process.security);
   const spec = containerSpec({
     ...process,
-    bundle: bundleOf(dir),
+    bundle: getBundlePath(dir),
     isNodeRootfs: isNodeRootfs(tree),
     joins: namespaces.map(({ kind }) => kind),
     ids,
@@ -87,7 +87,7 @@ export function planProcess(
 ): ProcessInput {
   const security = config.linux?.securityContext;
   const user = containerUser(image, security);
-  const env = resolveEnv(image, { ...config, tty: config.tty || terminal }, hostnameOf(sandbox), user.home);
+  const env = resolveEnv(image, { ...config, tty: config.tty || terminal }, getHostname(sandbox), user.home);
   return { node, security, args, env, user, terminal, cwd: posix.resolve("/", config.workingDir || image.workdir) };
 }
 
@@ -104,7 +104,7 @@ function mountsOf(context: ProcessContext, config: ContainerConfig, sandbox: San
     ...["resolv.conf", "hostname"]
       .map((file) => ({ containerPath: `/etc/${file}`, hostPath: context.sandboxStore.path(sandbox.id, file), readonly }))
       .filter(({ hostPath }) => existsSync(hostPath)),
-    { containerPath: "/dev/shm", hostPath: hasNodeIpc ? "/dev/shm" : shmOf(context, sandbox) },
+    { containerPath: "/dev/shm", hostPath: hasNodeIpc ? "/dev/shm" : getShmDirectory(context, sandbox) },
   ];
   const missing = defaults.filter(({ containerPath }) => !isTaken(containerPath));
   return [...own, ...missing.map((mount) => Mount.create(mount))];
@@ -112,7 +112,7 @@ function mountsOf(context: ProcessContext, config: ContainerConfig, sandbox: San
 
 /** Returns the directories that the image declares as volumes (VOLUME in a Dockerfile), unless the pod mounts something there. */
 function declaredVolumes({ image, config }: ContainerRecord): string[] {
-  const resolve = (path: string) => resolveIn(rootfsLayersOf(image), path);
+  const resolve = (path: string) => resolveIn(getRootfsLayers(image), path);
   const taken = config.mounts.map(({ containerPath }) => resolve(containerPath));
   const { volumes = [] } = image;
   if (volumes.length > MAX_IMAGE_VOLUMES) throw criErrors.invalid(`the image declares more than ${MAX_IMAGE_VOLUMES} volumes`);
@@ -133,7 +133,7 @@ function missingWorkdir(tree: readonly string[], cwd: string, volumes: readonly 
 
 /** Such a volume starts with the image's files and stays writable in a read-only root, so it is a second mount of that directory. */
 function declaredMount(tree: readonly string[], dir: string, path: string): PlannedMount {
-  const mount = Mount.create({ containerPath: path, hostPath: `${bundleOf(dir)}/${BUNDLE.rootfs}${path}` });
+  const mount = Mount.create({ containerPath: path, hostPath: `${getBundlePath(dir)}/${BUNDLE.rootfs}${path}` });
   return { ...mount, backingPath: locate(tree, path) ?? dir, noSymlinks: true };
 }
 
@@ -180,7 +180,7 @@ function namespacesToJoin(
   const kinds: SharedNamespace[] = isHostNetwork(sandbox) ? [] : ["net", "uts"];
   if (sandbox.pause && ipcMode !== NamespaceMode.NODE) kinds.push("ipc");
   if (sandbox.pause && pidMode === NamespaceMode.POD) kinds.push("pid");
-  if (idRangeOf(sandbox.config)) kinds.push("user");
+  if (getIdRange(sandbox.config)) kinds.push("user");
   const of = (kind: SharedNamespace, pid: number) => ({ kind, path: `/proc/${pid}/ns/${kind}` });
   const join = kinds.map((kind) => of(kind, pausePid(sandbox)));
   if (pidMode === NamespaceMode.TARGET) {

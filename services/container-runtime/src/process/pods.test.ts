@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { ContainerState } from "@flotilla/cri/messages.ts";
 import {
-  exited,
   openStream,
   podConfig,
   runPod,
@@ -13,16 +12,17 @@ import {
   startRuntime,
   type TestPod,
   type TestRuntime,
+  waitForExit,
 } from "@flotilla/cri/testing/runtime.ts";
-import { imageOf, layerOf, type TestEntry } from "@flotilla/oci/testing/images.ts";
+import { createLayer, createTestImage, type TestEntry } from "@flotilla/oci/testing/images.ts";
 import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { eventually } from "@flotilla/testing";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
 // Pod networking modifies the node's network, so the tests need isolation. This file re-executes itself in new namespaces: once as root,
 // and once rootless.
 const INNER = "FLOTILLA_TEST_INNER";
-const MAIN = programOf("container-runtime");
+const MAIN = getProgram("container-runtime");
 const SUBNET = "10.251.2.0/24";
 const skip = skipReason("root", "busybox");
 
@@ -127,7 +127,7 @@ function innerTests(rootless: boolean): void {
 
   test("the containers of a pod share /dev/shm, which outlasts them", async () => {
     const pod = await runPod(runtime, podConfig(runtime));
-    await exited(runtime, await pod.run({ ...busybox, command: ["sh", "-c", "echo first > /dev/shm/file"] }));
+    await waitForExit(runtime, await pod.run({ ...busybox, command: ["sh", "-c", "echo first > /dev/shm/file"] }));
     const idle = { ...busybox, command: ["sleep", "1000"] };
     assert.equal((await sh(await pod.run(idle), "cat /dev/shm/file")).out, "first");
     assert.equal((await sh(await (await runPod(runtime, podConfig(runtime))).run(idle), "ls /dev/shm")).out, "");
@@ -162,14 +162,14 @@ function innerTests(rootless: boolean): void {
       await stream.closed;
       if (method === "exec") assert.deepEqual(stream.status().details.causes, [{ reason: "ExitCode", message: "6" }]);
     }
-    assert.equal((await exited(runtime, containerId)).exitCode, 6);
+    assert.equal((await waitForExit(runtime, containerId)).exitCode, 6);
   });
 
   test("a container in the node's PID namespace exits with its command, whatever that leaves behind", async () => {
     const pod = await runPod(runtime, podConfig(runtime));
     const linux = { securityContext: { namespaceOptions: { pid: 2 as const } } };
     const id = await pod.run({ ...busybox, command: ["sh", "-c", "sleep 1000 & exit 3"], linux });
-    assert.equal((await exited(runtime, id)).exitCode, 3);
+    assert.equal((await waitForExit(runtime, id)).exitCode, 3);
   });
 
   test("files that a container writes don't appear in other containers of the same image", async () => {
@@ -193,7 +193,7 @@ function innerTests(rootless: boolean): void {
       [{ name: "etc/group", type: "symlink", linkname: "../usr/group" }],
       ...["gone", "conf/old", "conf/deep/old"].map((name): TestEntry => [name]),
     ];
-    const upper = await layerOf([".wh.gone"], ["conf/.wh..wh..opq"], ["conf/new", "new"]);
+    const upper = await createLayer([".wh.gone"], ["conf/.wh..wh..opq"], ["conf/new", "new"]);
     const entrypoint = ["sh", "-c", 'id; pwd; echo "$HOME $A"; ls / /conf; sleep 1000'];
     const config = {
       Entrypoint: entrypoint,
@@ -203,7 +203,7 @@ function innerTests(rootless: boolean): void {
       Volumes: { "/conf": {}, "/empty": {} },
     };
     const registry = await startRegistry();
-    registry.push("team/app:1", imageOf([await layerOf(...lower), upper], config));
+    registry.push("team/app:1", createTestImage([await createLayer(...lower), upper], config));
     const image = { image: `${registry.host}/team/app:1` };
     registry.login = { kind: "token", user: "me:pa:ss" };
     await assert.rejects(runtime.image("pullImage", { image }), /failed to authorize/);
@@ -292,7 +292,7 @@ function innerTests(rootless: boolean): void {
     assert.match((await sh(id, "busybox mkdir /new")).err, /No space left/);
     await assert.rejects(pod.run({ ...busybox, command: ["sleep", "1"], ...with_("/no.json") }), /cannot load seccomp profile "\/no.json"/);
     writeFileSync(join(runtime.dir, "busybox/bin/broken"), "neither a script nor a program", { mode: 0o755 });
-    assert.equal((await exited(runtime, await pod.run({ ...busybox, command: ["broken"] }))).exitCode, 1);
+    assert.equal((await waitForExit(runtime, await pod.run({ ...busybox, command: ["broken"] }))).exitCode, 1);
     assert.match(readFileSync(join(pod.config.logDirectory, "c3/0.log"), "utf8"), /broken.*exec format error/i);
   });
 
@@ -305,7 +305,7 @@ function innerTests(rootless: boolean): void {
     const count = () => readdirSync("/proc").filter((p) => /^\d+$/.test(p) && cmdline(p) === "sleep 4242").length;
     await eventually("the children", async () => count() === 2);
     await runtime.call("stopContainer", { containerId: id, timeout: 60 });
-    assert.equal((await exited(runtime, id)).exitCode, 0);
+    assert.equal((await waitForExit(runtime, id)).exitCode, 0);
     await eventually("no children", async () => count() === 0);
   });
 
@@ -370,7 +370,7 @@ function innerTests(rootless: boolean): void {
     assert.equal(await ipOf(pod), ip);
     assert.equal((await sh(id, "echo still")).out, "still");
     await runtime.call("stopContainer", { containerId: id, timeout: 0 });
-    assert.equal((await exited(runtime, id)).exitCode, 137);
+    assert.equal((await waitForExit(runtime, id)).exitCode, 137);
     await runtime.call("removePodSandbox", { podSandboxId: pod.id });
   });
 }

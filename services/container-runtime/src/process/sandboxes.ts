@@ -3,7 +3,7 @@ import { type Attachment, criErrors, isConnected, podAttachment, resolvConf } fr
 import { podCgroupName } from "@flotilla/linux/cgroups.ts";
 import { isAlive, signal } from "@flotilla/process/proc.ts";
 import { type LinuxContainerResources, NamespaceMode, type PodSandboxConfig, PodSandboxState } from "@flotilla/rpc/cri";
-import { findSandbox, hostnameOf, isHostNetwork, newId, type ProcessContext, requireSandbox } from "./context.ts";
+import { findSandbox, getHostname, isHostNetwork, newId, type ProcessContext, requireSandbox } from "./context.ts";
 import { startPause } from "./pause.ts";
 import { unmountShm } from "./shm.ts";
 import { sharesPids } from "./spec/pause.ts";
@@ -58,7 +58,7 @@ export function createSandboxes(context: ProcessContext) {
         context.sandboxStore.save(sandbox);
         const resolv = resolvConf(config.dnsConfig);
         if (resolv !== undefined) writeFileSync(context.sandboxStore.path(id, "resolv.conf"), resolv);
-        writeFileSync(context.sandboxStore.path(id, "hostname"), `${hostnameOf(sandbox)}\n`);
+        writeFileSync(context.sandboxStore.path(id, "hostname"), `${getHostname(sandbox)}\n`);
       } catch (error) {
         await rollBack(context, sandbox);
         throw error;

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { exited, podConfig, runPod, skipReason, startRuntime } from "@flotilla/cri/testing/runtime.ts";
+import { podConfig, runPod, skipReason, startRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
 import { MountPropagation } from "@flotilla/rpc/cri";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");
 
@@ -16,7 +16,7 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
   const directory = mkdtempSync(join(tmpdir(), "shared-volumes-"));
   const volume = join(directory, "volume");
   mkdirSync(join(volume, "inner"), { recursive: true });
-  const runtime = await startRuntime(programOf("container-runtime"), { isolated: false, subnet: "10.251.13.0/24" });
+  const runtime = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.13.0/24" });
   try {
     const mounts = [{ containerPath: "/data", hostPath: volume, propagation: MountPropagation.PROPAGATION_BIDIRECTIONAL }];
     const run = (pod: Awaited<ReturnType<typeof runPod>>, script: string) =>
@@ -31,7 +31,7 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
     execFileSync("mount", ["--bind", volume, volume]);
     execFileSync("mount", ["--make-shared", volume]);
     const writer = await run(pod, "mount -t tmpfs tmpfs /data/inner && echo hello > /data/inner/file && exit 5");
-    assert.equal((await exited(runtime, writer)).exitCode, 5);
+    assert.equal((await waitForExit(runtime, writer)).exitCode, 5);
     assert.equal(readFileSync(join(volume, "inner/file"), "utf8"), "hello\n");
     const readonly = [{ containerPath: "/data", hostPath: volume, readonly: true }];
     const reader = await pod.run({
@@ -40,12 +40,12 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
       mounts: readonly,
     });
     assert.equal(
-      (await exited(runtime, reader)).exitCode,
+      (await waitForExit(runtime, reader)).exitCode,
       4,
       "what is mounted inside of a read-only volume is visible, and read-only, too",
     );
     const other = await run(pod, "grep -q hello /data/inner/file && umount /data/inner && exit 6");
-    assert.equal((await exited(runtime, other)).exitCode, 6);
+    assert.equal((await waitForExit(runtime, other)).exitCode, 6);
     assert.deepEqual(readdirSync(join(volume, "inner")), []);
   } finally {
     await runtime.stop();

@@ -2,19 +2,19 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { type Clock, sleep } from "@flotilla/base";
-import { criErrors, isNodeRootfs, rootfsLayersOf, TOOL_ENV, tool } from "@flotilla/cri";
+import { criErrors, getRootfsLayers, isNodeRootfs, TOOL_ENV, tool } from "@flotilla/cri";
 import { ConsoleSocket } from "@flotilla/linux/console.ts";
 import { inNewMountNamespace } from "@flotilla/linux/mounts.ts";
 import { copyStack } from "@flotilla/oci";
-import { childrenOf, commandLine, isAlive, type ProcessId } from "@flotilla/process/proc.ts";
-import { mountBundle, nullDeviceOf } from "./bundle.ts";
+import { commandLine, isAlive, listChildren, type ProcessId } from "@flotilla/process/proc.ts";
+import { getNullDevice, mountBundle } from "./bundle.ts";
 import { isHostNetwork, type ProcessContext, requireSandbox } from "./context.ts";
 import { CONSOLE_SOCKET, lastError, PID_FILE, runCommand } from "./crun.ts";
-import { launchScripts, limitsOf, plainCommand } from "./launch-script.ts";
+import { getLimits, launchScripts, plainCommand } from "./launch-script.ts";
 import { isPlain } from "./mounts.ts";
 import { enterNodeCommand } from "./node-directories.ts";
-import { pipeOf } from "./output-pipe.ts";
-import { identify, pidsOf } from "./pids.ts";
+import { getPipePath } from "./output-pipe.ts";
+import { identify, readPids } from "./pids.ts";
 import { makePipes } from "./pipes.ts";
 import { type ContainerPlan, planContainer } from "./plan.ts";
 import { readReport } from "./report.ts";
@@ -45,7 +45,7 @@ export async function startProcesses(context: ProcessContext, record: ContainerR
   record.user = { uid: user.uid, gid: user.gid, supplementalGroups: user.groups };
   const uid = toNodeId(bundle?.ids, user.uid);
   if (bundle) {
-    makePipes([`${dir}/stdout`, `${dir}/stderr`].map(pipeOf), uid);
+    makePipes([`${dir}/stdout`, `${dir}/stderr`].map(getPipePath), uid);
     events.onPipes();
   }
   const stdin = record.config.stdin ? openStdin(record.id, dir, uid) : undefined;
@@ -68,7 +68,7 @@ export async function startProcesses(context: ProcessContext, record: ContainerR
 
 /** Returns whether the container gets its image by overlayfs. If not, the image is copied. */
 async function prepareRoot(context: ProcessContext, record: ContainerRecord): Promise<boolean> {
-  const layers = rootfsLayersOf(record.image);
+  const layers = getRootfsLayers(record.image);
   if (isNodeRootfs(layers)) return !context.node.inUserNamespace;
   if (await context.canOverlay()) return true;
   const root = context.containerStore.path(record.id, "root");
@@ -83,7 +83,7 @@ function startMonitor(context: ProcessContext, record: ContainerRecord, plan: Co
   const { argv, scripts } = launchScripts({
     dir,
     runtimePidFile: `${context.rootDir}/pid`,
-    ...limitsOf(record),
+    ...getLimits(record),
     plain: !bundle,
     terminal: terminal && !bundle,
     nodePidNamespace: context.pidNamespace,
@@ -108,11 +108,11 @@ function startMonitor(context: ProcessContext, record: ContainerRecord, plan: Co
     return monitor;
   };
   try {
-    const outputs = [`${dir}/stdout`, `${dir}/stderr`].map((path) => (bundle ? open(pipeOf(path), "r+") : open(path, "a")));
+    const outputs = [`${dir}/stdout`, `${dir}/stderr`].map((path) => (bundle ? open(getPipePath(path), "r+") : open(path, "a")));
     if (!bundle) return start(stdin ?? "ignore", outputs);
     return inNewMountNamespace(() => {
       mountBundle(bundle);
-      return start(stdin ?? open(nullDeviceOf(dir), "r"), outputs);
+      return start(stdin ?? open(getNullDevice(dir), "r"), outputs);
     });
   } finally {
     for (const descriptor of opened) closeSync(descriptor);
@@ -129,7 +129,7 @@ async function waitForCrun(context: ProcessContext, crun: ProcessId, dir: string
     throw criErrors.failed("failed to create task for container", `OCI runtime create failed: ${why}${userHint(context, why)}`);
   }
   // That is its PID in crun's namespace, which may be nested in the runtime's.
-  return identify(childrenOf(crun.pid).find((child) => pidsOf(child).includes(pid)));
+  return identify(listChildren(crun.pid).find((child) => readPids(child).includes(pid)));
 }
 
 /** Explains why a rootless container can't switch to its user. */
@@ -161,7 +161,7 @@ export async function pollUntil(clock: Clock, isDone: () => boolean): Promise<vo
 function connectTerminal(consoleSocket: ConsoleSocket, dir: string, hasStdin: boolean): ChildProcess {
   const master = consoleSocket.receive();
   if (master === undefined) throw criErrors.failed("failed to create task for container", "crun has sent no terminal");
-  const output = openSync(pipeOf(`${dir}/stdout`), "r+");
+  const output = openSync(getPipePath(`${dir}/stdout`), "r+");
   const input = hasStdin ? openSync(`${dir}/stdin`, "r+") : undefined;
   try {
     return startRelay(master, input ?? "ignore", output);

@@ -1,5 +1,5 @@
 import { nanos, run, tool } from "@flotilla/cri";
-import { readStat, usageOf } from "@flotilla/process/proc.ts";
+import { readStat, readUsage } from "@flotilla/process/proc.ts";
 import type { ContainerStats } from "@flotilla/rpc/cri";
 import type { Containers } from "./containers.ts";
 import type { ProcessContext } from "./context.ts";
@@ -26,5 +26,5 @@ export async function layerSize(context: ProcessContext, record: ContainerRecord
 
 function mainUsage(record: ContainerRecord) {
   const stat = record.phase.kind === "running" ? readStat(record.phase.main.pid) : undefined;
-  return stat && usageOf(stat);
+  return stat && readUsage(stat);
 }

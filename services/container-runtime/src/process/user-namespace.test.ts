@@ -3,14 +3,14 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { exited, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
+import { podConfig, runPod, skipReason, startRuntime, type TestRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
 import { NamespaceMode } from "@flotilla/rpc/cri";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 import { supportsUserNamespaces } from "./user-namespace.ts";
 
 // Pod networking modifies the node's network, so this file re-executes itself in a new network namespace.
 const INNER = "FLOTILLA_TEST_INNER";
-const MAIN = programOf("container-runtime");
+const MAIN = getProgram("container-runtime");
 const FIRST = 655_360;
 const skip = skipReason("root", "busybox") || (supportsUserNamespaces() ? false : "needs Linux 5.19 and root");
 
@@ -93,6 +93,6 @@ function innerTests(): void {
       command: ["sh", "-c", `mkdir -p /mnt; ${script}`],
       linux: { securityContext: security },
     });
-    assert.equal((await exited(runtime, container)).exitCode, 0);
+    assert.equal((await waitForExit(runtime, container)).exitCode, 0);
   });
 }

@@ -11,7 +11,7 @@ export function supportsUserNamespaces(kernel = release()): boolean {
 }
 
 /** Returns the pod's ID mapping, or undefined without a user namespace. @throws CriError if the kubelet requests a more complex mapping */
-export function idRangeOf({ linux }: PodSandboxConfig): IdRange | undefined {
+export function getIdRange({ linux }: PodSandboxConfig): IdRange | undefined {
   const options = linux?.securityContext?.namespaceOptions?.usernsOptions;
   if (!options || options.mode !== NamespaceMode.POD) return undefined;
   const [uids, ...others] = options.uids;

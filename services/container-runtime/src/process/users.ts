@@ -1,4 +1,4 @@
-import { criErrors, isNodeRootfs, type ProcessImage, rootfsLayersOf } from "@flotilla/cri";
+import { criErrors, getRootfsLayers, isNodeRootfs, type ProcessImage } from "@flotilla/cri";
 import { readTextIn } from "@flotilla/oci/stack.ts";
 import { hasOtherUsers } from "@flotilla/process/proc.ts";
 import { type LinuxContainerSecurityContext, SupplementalGroupsPolicy } from "@flotilla/rpc/cri";
@@ -40,8 +40,8 @@ export function resolveUser(layers: readonly string[], imageUser: string, contex
  * /etc/group isn't meant for them, and user namespaces with a single mapped ID.
  */
 export function containerUser(image: ProcessImage, context: LinuxContainerSecurityContext | undefined): User {
-  const user = resolveUser(rootfsLayersOf(image), image.user, context);
-  if (isNodeRootfs(rootfsLayersOf(image)) || !hasOtherUsers()) return { ...user, groups: context?.supplementalGroups ?? [] };
+  const user = resolveUser(getRootfsLayers(image), image.user, context);
+  if (isNodeRootfs(getRootfsLayers(image)) || !hasOtherUsers()) return { ...user, groups: context?.supplementalGroups ?? [] };
   // The primary group is also a supplementary group, as in Docker, so that a process can't drop it by changing its primary group
   // (CVE-2023-25173).
   return { ...user, groups: [...new Set([user.gid, ...user.groups])] };

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import {
   type CSIDriver,
-  controllerOf,
   csiVolumeName,
+  getControllerRef,
   isConditionTrue,
   isPodTerminal,
   jsonEqual,
@@ -14,7 +14,7 @@ import {
   type VolumeAttachment,
 } from "@flotilla/api";
 import { hasOutOfServiceTaint } from "../shared/out-of-service.ts";
-import { claimsOf } from "../storage-protection/protection.ts";
+import { listClaims } from "../storage-protection/protection.ts";
 
 /** How long to wait for a node that isn't ready and still has an unneeded volume mounted, like upstream's maxWaitForUnmountDuration. */
 export const MAX_WAIT_FOR_UNMOUNT_MS = 6 * 60_000;
@@ -61,7 +61,7 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
   for (const pod of view.pods) {
     const node = pod.spec?.nodeName;
     if (!node || isPodTerminal(pod)) continue;
-    for (const claimName of claimsOf(pod)) {
+    for (const claimName of listClaims(pod)) {
       const claim = view.claim(pod.metadata.namespace, claimName);
       const volume = claim?.status?.phase === "Bound" && mayUse(pod, claim) ? view.volume(claim.spec?.volumeName ?? "") : undefined;
       const csi = volume?.spec?.csi;
@@ -79,7 +79,7 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
 /** A claim that merely has the name of a pod's ephemeral volume holds unrelated data, unless the pod also references it by name. */
 function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
   if (pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name)) return true;
-  return controllerOf(claim)?.uid === pod.metadata.uid;
+  return getControllerRef(claim)?.uid === pod.metadata.uid;
 }
 
 /**
@@ -164,7 +164,7 @@ function conflictOf({ volume, node, pods }: VolumeToAttach, attachments: VolumeA
     ({ metadata, spec }) => spec?.source?.persistentVolumeName === volume && spec.nodeName !== node && metadata.name?.startsWith("csi-"),
   );
   if (!elsewhere) return undefined;
-  const keysOf = (pod: Pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`);
+  const keysOf = (pod: Pod) => listClaims(pod).map((name) => `${pod.metadata.namespace}/${name}`);
   const claims = new Set(pods.flatMap(keysOf));
   const users = view.pods.filter((pod) => pod.spec?.nodeName === elsewhere.spec?.nodeName && keysOf(pod).some((key) => claims.has(key)));
   const start = `Multi-Attach error for volume "${volume}"`;

@@ -29,7 +29,7 @@ export function permissionsFor(request: CertificateSigningRequest, csr: ParsedCs
 }
 
 /** Builds the SubjectAccessReview that checks whether the requester has a permission. */
-export function reviewOf(request: CertificateSigningRequest, { subresource }: Permission): SubjectAccessReview {
+export function buildAccessReview(request: CertificateSigningRequest, { subresource }: Permission): SubjectAccessReview {
   const { username: user, uid, groups, extra } = request.spec;
   const target = { group: "certificates.k8s.io", version: "*", resource: "certificatesigningrequests", subresource };
   const spec = { user, uid, groups, extra, resourceAttributes: { verb: "create", ...target } };

@@ -3,7 +3,7 @@ import { rfc3339 } from "@flotilla/base";
 import { selfKey, TerminalError } from "@flotilla/controller";
 import { type ParsedCsr, parseCsr } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
-import { hasCondition, permissionsFor, reviewOf } from "./approve.ts";
+import { buildAccessReview, hasCondition, permissionsFor } from "./approve.ts";
 
 const MIN_BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 60_000;
@@ -20,7 +20,7 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
       const permissions = permissionsFor(request, decodeRequest(request));
       if (permissions.length === 0) return;
       for (const permission of permissions) {
-        const { status } = await client.create(SubjectAccessReviews, reviewOf(request, permission));
+        const { status } = await client.create(SubjectAccessReviews, buildAccessReview(request, permission));
         if (!status?.allowed) continue;
         await client.update(CertificateSigningRequests, approved(request, permission.message, clock.now()), { subresource: "approval" });
         return;

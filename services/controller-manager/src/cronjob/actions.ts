@@ -1,7 +1,7 @@
-import { type CronJob, CronJobs, controllerOf, isAlreadyExists, isNotFound, type Job, Jobs, type Stored } from "@flotilla/api";
+import { type CronJob, CronJobs, getControllerRef, isAlreadyExists, isNotFound, type Job, Jobs, type Stored } from "@flotilla/api";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { isNamespaceTerminating, type MutationCache, semanticEqual } from "@flotilla/controller";
-import { type CronJobStatus, started } from "./plan.ts";
+import { addStartedJob, type CronJobStatus } from "./plan.ts";
 
 /** Creates and deletes the Jobs of CronJobs, and writes the CronJobs' status. */
 export class CronJobActions {
@@ -31,7 +31,7 @@ export class CronJobActions {
       throw error;
     }
     this.recorder.event(cronJob, "Normal", "SuccessfulCreate", `Created job ${created.metadata.name}`);
-    await this.write(cronJob, started(status, created, dueMs));
+    await this.write(cronJob, addStartedJob(status, created, dueMs));
   }
 
   /** Deletes old Jobs. A failure must not prevent the next run, so it is only reported. The next reconciliation retries. */
@@ -67,6 +67,6 @@ export class CronJobActions {
    */
   private async adopt(cronJob: Stored<CronJob>, status: CronJobStatus, { metadata }: Job, dueMs: number): Promise<void> {
     const found = await this.client.get(Jobs, metadata.name!, { namespace: metadata.namespace });
-    if (controllerOf(found)?.uid === cronJob.metadata.uid) await this.write(cronJob, started(status, found, dueMs));
+    if (getControllerRef(found)?.uid === cronJob.metadata.uid) await this.write(cronJob, addStartedJob(status, found, dueMs));
   }
 }

@@ -4,8 +4,8 @@ import { controllerKey, MutationCache, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { record } from "../shared/events.ts";
 import { CronJobActions } from "./actions.ts";
-import { jobOf, planCleanup, planStart, reviewJobs } from "./plan.ts";
-import { scheduleOf } from "./schedule.ts";
+import { buildJob, planCleanup, planStart, reviewJobs } from "./plan.ts";
+import { parseSchedule } from "./schedule.ts";
 import { CronJobSources } from "./sources.ts";
 
 /** Delay after the full minute. It prevents a missed start if the clock is set back slightly. */
@@ -35,13 +35,13 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       if (cronJob.metadata.deletionTimestamp) return undefined;
       await actions.cleanUp(cronJob, planCleanup(cronJob, children));
       if (cronJob.spec.suspend) return undefined;
-      const parsed = scheduleOf(cronJob);
+      const parsed = parseSchedule(cronJob);
       record(recorder, cronJob, parsed.events);
       if (!parsed.schedule) return undefined;
       const plan = planStart(cronJob, status, parsed.schedule, sources.changedAtMs(cronJob), clock.now());
       record(recorder, cronJob, plan.events);
       if (plan.dueMs !== undefined) {
-        await actions.start(cronJob, jobOf(cronJob, parsed.schedule, plan.dueMs), plan.dueMs, plan.replace);
+        await actions.start(cronJob, buildJob(cronJob, parsed.schedule, plan.dueMs), plan.dueMs, plan.replace);
       }
       return plan.nextMs === undefined ? undefined : { requeueAfterMs: plan.nextMs + NEXT_SCHEDULE_DELTA_MS - clock.now() };
     },

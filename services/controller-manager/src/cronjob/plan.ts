@@ -87,7 +87,7 @@ export function planStart(cronJob: Stored<CronJob>, status: CronJobStatus, sched
 export const jobName = (cronJob: CronJob, dueMs: number): string => `${cronJob.metadata.name}-${Math.floor(dueMs / 60_000)}`;
 
 /** Builds the Job for a scheduled time. */
-export function jobOf(cronJob: CronJob, { zone }: Schedule, dueMs: number): Job {
+export function buildJob(cronJob: CronJob, { zone }: Schedule, dueMs: number): Job {
   const { metadata, spec } = cronJob.spec.jobTemplate;
   return {
     metadata: {
@@ -102,7 +102,7 @@ export function jobOf(cronJob: CronJob, { zone }: Schedule, dueMs: number): Job 
 }
 
 /** Adds a Job that was started to the status. */
-export function started(status: CronJobStatus, job: Job, dueMs: number): CronJobStatus {
+export function addStartedJob(status: CronJobStatus, job: Job, dueMs: number): CronJobStatus {
   const { name, namespace, uid, resourceVersion } = job.metadata;
   const reference = { apiVersion: "batch/v1", kind: "Job", name, namespace, uid, resourceVersion };
   return { ...status, active: [...(status.active ?? []), reference], lastScheduleTime: rfc3339(dueMs) };

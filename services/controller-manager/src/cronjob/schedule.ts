@@ -3,7 +3,7 @@ import { Schedule } from "@flotilla/api/kinds/batch/cron-job/starts.ts";
 import { type PendingEvent, warning } from "../shared/events.ts";
 
 /** Parses the schedule of a CronJob. If it is invalid, there is no schedule, and the returned events say why. */
-export function scheduleOf(cronJob: CronJob): { schedule?: Schedule; events: PendingEvent[] } {
+export function parseSchedule(cronJob: CronJob): { schedule?: Schedule; events: PendingEvent[] } {
   const { schedule, timeZone } = cronJob.spec;
   const events: PendingEvent[] = [];
   if (schedule.includes("TZ")) {

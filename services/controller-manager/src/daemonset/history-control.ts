@@ -3,7 +3,7 @@ import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { controllerIndex } from "../shared/indexes.ts";
 import { createRevision, deleteRevisions, ownedRevisions } from "../shared/revisions.ts";
-import { alikeHashes, hashLabelOf, planHistory } from "./history.ts";
+import { alikeHashes, getHashLabel, planHistory } from "./history.ts";
 import type { DaemonSetView } from "./plan.ts";
 
 export interface HistoryControl {
@@ -26,7 +26,7 @@ export function createHistoryControl({ client, informers }: Needs<"client" | "in
       await deleteRevisions(client, plan.delete);
       if (!plan.create) return hashes;
       const created = await createRevision(client, plan.create);
-      if (created) return { ...hashes, hash: hashLabelOf(created) ?? plan.hash };
+      if (created) return { ...hashes, hash: getHashLabel(created) ?? plan.hash };
       // Two different templates have the same hash. The increased collisionCount changes the next hash.
       const collisionCount = (set.status?.collisionCount ?? 0) + 1;
       await client.updateStatus(DaemonSets, { ...set, status: { ...set.status!, collisionCount } });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { ControllerRevision, DaemonSet, Pod, Stored } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import { planHistory } from "./history.ts";
-import { HASH_LABEL, hashOf } from "./template.ts";
+import { computeHash, HASH_LABEL } from "./template.ts";
 
 const set = (image: string, revisionHistoryLimit = 10): Stored<DaemonSet> => {
   const template = { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image }] } };
@@ -13,15 +13,18 @@ const set = (image: string, revisionHistoryLimit = 10): Stored<DaemonSet> => {
   } as DaemonSet);
 };
 const past = (image: string, revision: number) => asStored<ControllerRevision>({ ...planHistory(set(image), [], []).create!, revision });
-const pod = (image: string): Pod => ({ metadata: { name: image, labels: { [HASH_LABEL]: hashOf(set(image)) } }, spec: { containers: [] } });
+const pod = (image: string): Pod => ({
+  metadata: { name: image, labels: { [HASH_LABEL]: computeHash(set(image)) } },
+  spec: { containers: [] },
+});
 
 test("a new template creates a revision, and one that is used again becomes the newest", () => {
   const first = planHistory(set("a"), [], []).create!;
   assert.deepEqual(
     [first.revision, first.metadata.name, (first.data as any).spec.template.$patch],
-    [1, `d-${hashOf(set("a"))}`, "replace"],
+    [1, `d-${computeHash(set("a"))}`, "replace"],
   );
-  assert.deepEqual(planHistory(set("a"), [past("a", 1)], []), { hash: hashOf(set("a")), delete: [] });
+  assert.deepEqual(planHistory(set("a"), [past("a", 1)], []), { hash: computeHash(set("a")), delete: [] });
   assert.equal(planHistory(set("b"), [past("a", 1)], []).create!.revision, 2);
   const back = planHistory(set("a"), [past("a", 1), past("b", 2)], []);
   assert.deepEqual([back.create, back.update!.revision], [undefined, 3]);

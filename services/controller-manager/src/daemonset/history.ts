@@ -1,6 +1,6 @@
 import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod, type Stored, semanticEqual } from "@flotilla/api";
-import { byRevision, holdsTemplate, newRevision, nextRevision, revisionData, templateOf } from "../shared/revisions.ts";
-import { HASH_LABEL, hashOf } from "./template.ts";
+import { byRevision, getTemplate, holdsTemplate, newRevision, nextRevision, revisionData } from "../shared/revisions.ts";
+import { computeHash, HASH_LABEL } from "./template.ts";
 
 export interface HistoryPlan {
   /** The value of the hash label for pods of the current template. */
@@ -14,7 +14,7 @@ export interface HistoryPlan {
 
 const LIMIT = 10;
 
-export const hashLabelOf = (object: { metadata: { labels?: Record<string, string> } }): string | undefined =>
+export const getHashLabel = (object: { metadata: { labels?: Record<string, string> } }): string | undefined =>
   object.metadata.labels?.[HASH_LABEL];
 
 export function planHistory(set: Stored<DaemonSet>, revisions: Stored<ControllerRevision>[], pods: Pod[]): HistoryPlan {
@@ -23,11 +23,11 @@ export function planHistory(set: Stored<DaemonSet>, revisions: Stored<Controller
   const current = ordered.findLast((r) => holdsTemplate(r, template));
   const old = ordered.filter((r) => r !== current);
   const next = nextRevision(old);
-  const running = new Set(pods.map(hashLabelOf));
+  const running = new Set(pods.map(getHashLabel));
   const surplus = old.length - (set.spec?.revisionHistoryLimit ?? LIMIT);
-  const unused = old.filter((r) => !running.has(hashLabelOf(r)));
+  const unused = old.filter((r) => !running.has(getHashLabel(r)));
   // The hash is read from the revision, not computed, since another controller may have created the revision.
-  const hash = (current && hashLabelOf(current)) ?? hashOf(set);
+  const hash = (current && getHashLabel(current)) ?? computeHash(set);
   const plan = { hash, delete: surplus > 0 ? unused.slice(0, surplus) : [] };
   if (!current) {
     return { ...plan, create: newRevision(DaemonSets, set, { data: revisionData(template), revision: next, hash, hashLabel: HASH_LABEL }) };
@@ -41,7 +41,7 @@ export function planHistory(set: Stored<DaemonSet>, revisions: Stored<Controller
  * which a new DaemonSet has adopted.
  */
 export function alikeHashes(set: DaemonSet, revisions: ControllerRevision[], pods: Pod[]): Set<string> {
-  const running = new Set(pods.map(hashLabelOf));
-  const isAlike = (revision: ControllerRevision) => semanticEqual("core/v1.PodTemplateSpec", templateOf(revision), set.spec.template);
-  return new Set(revisions.filter((r) => running.has(hashLabelOf(r)) && isAlike(r)).flatMap((r) => hashLabelOf(r) ?? []));
+  const running = new Set(pods.map(getHashLabel));
+  const isAlike = (revision: ControllerRevision) => semanticEqual("core/v1.PodTemplateSpec", getTemplate(revision), set.spec.template);
+  return new Set(revisions.filter((r) => running.has(getHashLabel(r)) && isAlike(r)).flatMap((r) => getHashLabel(r) ?? []));
 }

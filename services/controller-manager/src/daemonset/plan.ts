@@ -1,7 +1,7 @@
 import { type DaemonSet, isPodAvailable, isPodReady, isPodTerminal, type Node, type Pod, type Stored, scaledValue } from "@flotilla/api";
 import { omitEmpty } from "@flotilla/controller";
 import { nodeShouldRunDaemonPod } from "./fit.ts";
-import { hashLabelOf } from "./history.ts";
+import { getHashLabel } from "./history.ts";
 import { targetNode } from "./template.ts";
 
 export interface DaemonSetView {
@@ -151,7 +151,7 @@ function withoutReplacement(split: UpdatePair[], available: (pod: Pod) => boolea
   return [...last.filter((pod) => !available(pod)), ...last.filter(available).slice(0, Math.max(0, serving.length - desired))];
 }
 
-const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean => hashLabelOf(pod) === hash || alike.has(hashLabelOf(pod) ?? "");
+const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean => getHashLabel(pod) === hash || alike.has(getHashLabel(pod) ?? "");
 
 function statusOf(view: DaemonSetView, expected: { pods: Stored<Pod>[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
   const { set, nowMs } = view;

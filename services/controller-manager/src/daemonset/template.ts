@@ -36,7 +36,7 @@ export function daemonTemplate(set: DaemonSet, hash: string): PodTemplateSpec {
 }
 
 /** Returns the hash for a new revision of the template. Afterwards the hash is read from the ControllerRevision. */
-export function hashOf(set: DaemonSet): string {
+export function computeHash(set: DaemonSet): string {
   return templateHash(set.spec.template, set.status?.collisionCount ?? 0);
 }
 

@@ -1,9 +1,9 @@
-import { controllerOf, type Deployment, Deployments, isAlreadyExists, isApiError, type ReplicaSet, ReplicaSets } from "@flotilla/api";
+import { type Deployment, Deployments, getControllerRef, isAlreadyExists, isApiError, type ReplicaSet, ReplicaSets } from "@flotilla/api";
 import { type Clock, rfc3339 } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { type StatusCondition, sameTemplate, semanticEqual, withCondition } from "@flotilla/controller";
 import { REVISION } from "./annotations.ts";
-import { type DeploymentPlan, eventOf } from "./plan.ts";
+import { type DeploymentPlan, describeWrite } from "./plan.ts";
 import type { Write } from "./rollout.ts";
 import { hasDeadline } from "./status.ts";
 
@@ -17,7 +17,7 @@ interface Deps {
 export async function executePlan(deps: Deps, deployment: Deployment, plan: DeploymentPlan): Promise<void> {
   for (const write of plan.writes) {
     await writeReplicaSet(deps, deployment, write);
-    const message = eventOf(write);
+    const message = describeWrite(write);
     if (message) deps.recorder.event(deployment, "Normal", "ScalingReplicaSet", message);
   }
   if (!plan.revision && semanticEqual(plan.status, deployment.status)) return;
@@ -56,7 +56,7 @@ async function create(deps: Deps, deployment: Deployment, set: ReplicaSet): Prom
 async function resolveCollision({ client }: Deps, deployment: Deployment, set: ReplicaSet, error: Error): Promise<void> {
   const { name, namespace } = set.metadata;
   const found = await client.get(ReplicaSets, name!, { namespace });
-  const isOwned = controllerOf(found)?.uid === deployment.metadata.uid;
+  const isOwned = getControllerRef(found)?.uid === deployment.metadata.uid;
   if (isOwned && sameTemplate(found.spec?.template, set.spec?.template)) throw error; // the retry waits for the cache
   const status = { ...deployment.status, collisionCount: (deployment.status?.collisionCount ?? 0) + 1 };
   await client.updateStatus(Deployments, { ...deployment, status });

@@ -16,13 +16,13 @@ const MAX_HISTORY_CHARS = 2_000;
 const MAX_INT64 = 2n ** 63n - 1n;
 
 /** Returns the revision as a bigint, since a number would round large int64 values. An invalid value counts as 0. */
-export function revisionOf(object: ReplicaSet | Deployment): bigint {
+export function getRevision(object: ReplicaSet | Deployment): bigint {
   const text = object.metadata.annotations?.[REVISION] ?? "";
   const revision = /^\d+$/.test(text) ? BigInt(text) : 0n;
   return revision <= MAX_INT64 ? revision : 0n;
 }
 
-export const byRevision = (a: ReplicaSet, b: ReplicaSet): number => Number(revisionOf(a) - revisionOf(b));
+export const byRevision = (a: ReplicaSet, b: ReplicaSet): number => Number(getRevision(a) - getRevision(b));
 
 export function numberAnnotation(set: ReplicaSet, name: string): number | undefined {
   const text = set.metadata.annotations?.[name];
@@ -36,7 +36,7 @@ export function numberAnnotation(set: ReplicaSet, name: string): number | undefi
 export function newSetAnnotations(deployment: Deployment, set: ReplicaSet | undefined, revision: bigint): Annotations {
   const out: Annotations = { ...set?.metadata.annotations };
   for (const [name, value] of Object.entries(deployment.metadata.annotations ?? {})) if (!NOT_COPIED.has(name)) out[name] = value;
-  const before = set ? revisionOf(set) : 0n;
+  const before = set ? getRevision(set) : 0n;
   if (before >= revision) return out;
   out[REVISION] = String(revision);
   // A ReplicaSet that is used again (rollback) keeps a list of its earlier revisions.

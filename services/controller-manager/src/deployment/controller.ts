@@ -1,7 +1,7 @@
 import {
-  controllerOf,
   type Deployment,
   Deployments,
+  getControllerRef,
   isOfType,
   isPodTerminal,
   matchesLabelSelector,
@@ -60,7 +60,7 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
   controller.watch(sets, claimants);
   // Recreate continues when the last old pod has been deleted.
   const setOf = (pod: Pod) => {
-    const owner = controllerOf(pod);
+    const owner = getControllerRef(pod);
     return owner && isOfType(owner, ReplicaSets) ? sets.lister.get(owner.name, pod.metadata.namespace) : undefined;
   };
   controller.watch(

@@ -1,5 +1,5 @@
 import { byRevision } from "./annotations.ts";
-import { type Rollout, replicasOf } from "./rollout.ts";
+import { getReplicas, type Rollout } from "./rollout.ts";
 
 /** Deletes the oldest empty ReplicaSets beyond revisionHistoryLimit. */
 export function cleanUpHistory(rollout: Rollout): void {
@@ -9,6 +9,6 @@ export function cleanUpHistory(rollout: Rollout): void {
   if (surplus <= 0) return;
   for (const set of alive.sort(byRevision).slice(0, surplus)) {
     const observed = (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
-    if ((set.status?.replicas ?? 0) === 0 && replicasOf(set) === 0 && observed) rollout.delete(set);
+    if ((set.status?.replicas ?? 0) === 0 && getReplicas(set) === 0 && observed) rollout.delete(set);
   }
 }

@@ -1,7 +1,7 @@
-import { apiVersionOf, type Deployment, Deployments, type ReplicaSet, ReplicaSets } from "@flotilla/api";
+import { type Deployment, Deployments, getApiVersion, type ReplicaSet, ReplicaSets } from "@flotilla/api";
 import { controllerRef, semanticEqual, templateHash } from "@flotilla/controller";
-import { byRevision, newSetAnnotations, revisionOf } from "./annotations.ts";
-import { type Rollout, replicasOf, sum } from "./rollout.ts";
+import { byRevision, getRevision, newSetAnnotations } from "./annotations.ts";
+import { getReplicas, type Rollout, sum } from "./rollout.ts";
 
 const MAX_NAME_LENGTH = 253;
 
@@ -9,7 +9,7 @@ const MAX_NAME_LENGTH = 253;
 export function ensureNewSet(rollout: Rollout, create: boolean): void {
   const { deployment } = rollout;
   const latest = [...rollout.oldSets].sort(byRevision).at(-1);
-  const revision = (latest ? revisionOf(latest) : 0n) + 1n;
+  const revision = (latest ? getRevision(latest) : 0n) + 1n;
   const set = rollout.newSet;
   if (!set) {
     if (create) rollout.create(buildSet(rollout, revision));
@@ -27,7 +27,7 @@ function buildSet(rollout: Rollout, revision: bigint): ReplicaSet {
   const template = withHash(deployment, hash);
   const selector = { ...deployment.spec.selector };
   return {
-    apiVersion: apiVersionOf(ReplicaSets),
+    apiVersion: getApiVersion(ReplicaSets),
     kind: ReplicaSets.kind,
     metadata: {
       name: `${deployment.metadata.name.slice(0, MAX_NAME_LENGTH - hash.length - 1)}-${hash}`,
@@ -58,6 +58,6 @@ function withHash(deployment: Deployment, hash: string) {
 export function newSetSize(rollout: Rollout, current: number): number {
   const { desired } = rollout;
   if (!rollout.isRolling) return desired;
-  const headroom = desired + rollout.maxSurge - sum(rollout.allSets, replicasOf);
+  const headroom = desired + rollout.maxSurge - sum(rollout.allSets, getReplicas);
   return headroom <= 0 ? current : current + Math.min(headroom, Math.max(desired - current, 0));
 }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Deployment, ReplicaSet } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import { DESIRED_REPLICAS, MAX_REPLICAS, REVISION } from "./annotations.ts";
-import { eventOf, planDeployment } from "./plan.ts";
+import { describeWrite, planDeployment } from "./plan.ts";
 
 const selector = { matchLabels: { app: "web" } };
 const template = (image: string) => ({ metadata: { labels: selector.matchLabels }, spec: { containers: [{ name: "c", image }] } });
@@ -24,7 +24,7 @@ function set(image: string, revision: number, replicas: number, availableReplica
 }
 
 const eventsOf = (...sets: ReplicaSet[]) =>
-  planDeployment({ deployment, sets, oldPodsRunning: () => true, nowMs: 0 }).writes.flatMap((write) => eventOf(write) ?? []);
+  planDeployment({ deployment, sets, oldPodsRunning: () => true, nowMs: 0 }).writes.flatMap((write) => describeWrite(write) ?? []);
 
 test("a rollout waits while a scaled-down replica set still counts its surplus pods", () => {
   assert.deepEqual(eventsOf(set("old", 1, 5, 11), set("new", 2, 3, 0)), []);

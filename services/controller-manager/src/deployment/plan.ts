@@ -4,7 +4,7 @@ import { type StatusCondition, withCondition } from "@flotilla/controller";
 import { REVISION } from "./annotations.ts";
 import { cleanUpHistory } from "./history.ts";
 import { ensureNewSet } from "./new-set.ts";
-import { Rollout, replicasOf, type Write } from "./rollout.ts";
+import { getReplicas, Rollout, type Write } from "./rollout.ts";
 import { scaleStep } from "./scaling.ts";
 import {
   calculateStatus,
@@ -74,10 +74,10 @@ export function planDeployment(view: DeploymentView): DeploymentPlan {
 }
 
 /** Returns the message of the event for a write, or undefined if there is none. */
-export function eventOf(write: Write): string | undefined {
+export function describeWrite(write: Write): string | undefined {
   const name = write.set.metadata.name;
   if (write.kind === "create")
-    return replicasOf(write.set) > 0 ? `Scaled up replica set ${name} from 0 to ${replicasOf(write.set)}` : undefined;
+    return getReplicas(write.set) > 0 ? `Scaled up replica set ${name} from 0 to ${getReplicas(write.set)}` : undefined;
   if (write.kind !== "update" || !write.scaled) return undefined;
   const { from, to } = write.scaled;
   return `Scaled ${to > from ? "up" : "down"} replica set ${name} from ${from} to ${to}`;

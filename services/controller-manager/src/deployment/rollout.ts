@@ -7,8 +7,8 @@ export type Write =
   | { kind: "update"; set: ReplicaSet; scaled?: { from: number; to: number } }
   | { kind: "delete"; set: ReplicaSet };
 
-export const replicasOf = (o: ReplicaSet | Deployment): number => o.spec?.replicas ?? 1;
-export const availableOf = (set: ReplicaSet): number => set.status?.availableReplicas ?? 0;
+export const getReplicas = (o: ReplicaSet | Deployment): number => o.spec?.replicas ?? 1;
+export const getAvailableReplicas = (set: ReplicaSet): number => set.status?.availableReplicas ?? 0;
 export const sum = <T>(items: T[], of: (item: T) => number): number => items.reduce((n, item) => n + of(item), 0);
 export const byCreation = (a: ReplicaSet, b: ReplicaSet): number =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "") ||
@@ -34,7 +34,7 @@ export class Rollout {
   }
 
   get desired(): number {
-    return replicasOf(this.deployment);
+    return getReplicas(this.deployment);
   }
 
   get allSets(): ReplicaSet[] {
@@ -75,7 +75,7 @@ export class Rollout {
    * has changed
    */
   scale(set: ReplicaSet, replicas: number): boolean {
-    const from = replicasOf(set);
+    const from = getReplicas(set);
     const sizes = this.sizeAnnotations();
     const annotated = Object.entries(sizes).every(([name, value]) => set.metadata.annotations?.[name] === value);
     if (from === replicas && annotated) return false;
@@ -106,7 +106,7 @@ export class Rollout {
   /** Whether the Deployment's spec.replicas has changed since its ReplicaSets were last scaled. */
   isScaling(): boolean {
     return this.allSets
-      .filter((set) => replicasOf(set) > 0)
+      .filter((set) => getReplicas(set) > 0)
       .some((set) => {
         const annotated = numberAnnotation(set, DESIRED_REPLICAS);
         return annotated !== undefined && annotated !== this.desired;

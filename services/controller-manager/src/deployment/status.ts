@@ -1,7 +1,7 @@
 import { type Deployment, findCondition, type ReplicaSet } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { omitEmpty, type StatusCondition, withCondition, withoutCondition } from "@flotilla/controller";
-import { availableOf, type Rollout, replicasOf, sum } from "./rollout.ts";
+import { getAvailableReplicas, getReplicas, type Rollout, sum } from "./rollout.ts";
 
 export type DeploymentStatus = NonNullable<Deployment["status"]>;
 type Conditions = StatusCondition[];
@@ -14,7 +14,7 @@ const NO_DEADLINE = 2_147_483_647;
 /** Builds the status from the ReplicaSets, with the Available condition. `syncRolloutStatus` adds the Progressing condition. */
 export function calculateStatus(rollout: Rollout, conditions: Conditions): DeploymentStatus {
   const { deployment, nowMs, allSets } = rollout;
-  const available = sum(allSets, availableOf);
+  const available = sum(allSets, getAvailableReplicas);
   const enough = available >= rollout.desired - rollout.maxUnavailable;
   const availability = enough
     ? { status: "True", reason: "MinimumReplicasAvailable", message: "Deployment has minimum availability." }
@@ -26,7 +26,7 @@ export function calculateStatus(rollout: Rollout, conditions: Conditions): Deplo
     updatedReplicas: rollout.newSet?.status?.replicas ?? 0,
     readyReplicas: sum(allSets, (s) => s.status?.readyReplicas ?? 0),
     availableReplicas: available,
-    unavailableReplicas: Math.max(0, sum(allSets, replicasOf) - available),
+    unavailableReplicas: Math.max(0, sum(allSets, getReplicas) - available),
     collisionCount: deployment.status?.collisionCount,
     conditions: next,
   });

@@ -2,7 +2,7 @@ import type { ReplicaSet } from "@flotilla/api";
 import { assert } from "@flotilla/base";
 import { cleanUpHistory } from "./history.ts";
 import { newSetSize } from "./new-set.ts";
-import { availableOf, byCreation, type Rollout, replicasOf, sum } from "./rollout.ts";
+import { byCreation, getAvailableReplicas, getReplicas, type Rollout, sum } from "./rollout.ts";
 import { isComplete } from "./status.ts";
 
 /**
@@ -20,7 +20,7 @@ export function rollingStep(rollout: Rollout): void {
 /** Takes one step of the strategy Recreate: new pods are only created after the last old one is gone. */
 export function recreateStep(rollout: Rollout, oldPodsRunning: boolean, createNew: () => void): void {
   let scaledDown = false;
-  for (const set of rollout.oldSets) if (replicasOf(set) > 0) scaledDown = rollout.scale(set, 0) || scaledDown;
+  for (const set of rollout.oldSets) if (getReplicas(set) > 0) scaledDown = rollout.scale(set, 0) || scaledDown;
   // A ReplicaSet may count pods that the cache doesn't show yet.
   if (scaledDown || oldPodsRunning || rollout.oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return;
   createNew();
@@ -30,21 +30,21 @@ export function recreateStep(rollout: Rollout, oldPodsRunning: boolean, createNe
 }
 
 function scaleNewSet(rollout: Rollout, set: ReplicaSet): boolean {
-  const current = replicasOf(set);
+  const current = getReplicas(set);
   if (current === rollout.desired) return false;
   return rollout.scale(set, current > rollout.desired ? rollout.desired : newSetSize(rollout, current));
 }
 
 function scaleDownOldSets(rollout: Rollout, newSet: ReplicaSet): boolean {
-  const all = sum(rollout.allSets, replicasOf);
-  if (sum(rollout.oldSets, replicasOf) === 0) return false;
+  const all = sum(rollout.allSets, getReplicas);
+  if (sum(rollout.oldSets, getReplicas) === 0) return false;
   // The status of a ReplicaSet that has just been scaled down still counts pods that are about to be deleted. The next step waits for its
   // new status.
-  if (rollout.oldSets.some((set) => replicasOf(set) > 0 && availableOf(set) > replicasOf(set))) return false;
+  if (rollout.oldSets.some((set) => getReplicas(set) > 0 && getAvailableReplicas(set) > getReplicas(set))) return false;
 
   const minAvailable = rollout.desired - rollout.maxUnavailable;
   // New pods that are not available yet may still fail, so they don't allow the removal of old pods.
-  const newUnavailable = replicasOf(newSet) - availableOf(newSet);
+  const newUnavailable = getReplicas(newSet) - getAvailableReplicas(newSet);
   const removable = all - minAvailable - newUnavailable;
   if (removable <= 0) return false;
   const cleaned = removeUnhealthy(rollout, removable);
@@ -60,10 +60,10 @@ function removeUnhealthy(rollout: Rollout, removable: number): boolean {
   let left = removable;
   let changed = false;
   for (const set of [...rollout.oldSets].sort(byCreation)) {
-    const size = replicasOf(set);
+    const size = getReplicas(set);
     if (left <= 0) break;
-    if (size === 0 || size === availableOf(set)) continue;
-    const scaleDownCount = Math.min(left, size - availableOf(set));
+    if (size === 0 || size === getAvailableReplicas(set)) continue;
+    const scaleDownCount = Math.min(left, size - getAvailableReplicas(set));
     left -= scaleDownCount;
     changed = rollout.scale(set, size - scaleDownCount) || changed;
   }
@@ -71,11 +71,11 @@ function removeUnhealthy(rollout: Rollout, removable: number): boolean {
 }
 
 function removeHealthy(rollout: Rollout, minAvailable: number): boolean {
-  let left = sum(rollout.allSets, availableOf) - minAvailable;
+  let left = sum(rollout.allSets, getAvailableReplicas) - minAvailable;
   let changed = false;
   for (const set of [...rollout.oldSets].sort(byCreation)) {
     if (left <= 0) break;
-    const size = replicasOf(set);
+    const size = getReplicas(set);
     if (size === 0) continue;
     const scaleDownCount = Math.min(size, left);
     left -= scaleDownCount;

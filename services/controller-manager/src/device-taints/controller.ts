@@ -2,13 +2,13 @@ import { Pods, poolKey, type ResourceClaim, ResourceClaims, type ResourceSlice, 
 import { objectKey } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { startEvictions } from "../shared/taint-eviction.ts";
-import { planDeviceEviction, poolsOf } from "./plan.ts";
+import { getPools, planDeviceEviction } from "./plan.ts";
 
 /** Deletes pods whose devices have NoExecute taints that their claims don't tolerate, or no longer (KEP-5055). */
 export function startDeviceTaintEviction(context: Needs<"client" | "informers" | "recorder">): void {
   const { clock, informers } = context;
   const pods = informers.informer(Pods);
-  const claims = informers.informer(ResourceClaims, { indexers: { user: usersOf, pool: poolsOf } });
+  const claims = informers.informer(ResourceClaims, { indexers: { user: usersOf, pool: getPools } });
   const slices = informers.informer(ResourceSlices, { indexers: { pool: (slice) => [poolOf(slice)] } });
   const slicesOf = (pool: string) => slices.lister.byIndex("pool", pool);
 

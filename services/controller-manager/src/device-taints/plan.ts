@@ -17,7 +17,7 @@ type AllocatedDevice = NonNullable<
 export const allocatedDevices = ({ status }: ResourceClaim): readonly AllocatedDevice[] => status?.allocation?.devices?.results ?? [];
 
 /** Returns the keys of the pools from which a claim has devices. */
-export const poolsOf = (claim: ResourceClaim): string[] => allocatedDevices(claim).map(({ driver, pool }) => poolKey(driver, pool));
+export const getPools = (claim: ResourceClaim): string[] => allocatedDevices(claim).map(({ driver, pool }) => poolKey(driver, pool));
 
 /**
  * Decides whether a pod must be evicted because of taints on its devices. Their tolerations are those of the claim's requests, which the

@@ -1,4 +1,13 @@
-import { controllerOf, Deployments, isNotFound, isOfType, type OwnerReference, type Pod, ReplicaSets, type Stored } from "@flotilla/api";
+import {
+  Deployments,
+  getControllerRef,
+  isNotFound,
+  isOfType,
+  type OwnerReference,
+  type Pod,
+  ReplicaSets,
+  type Stored,
+} from "@flotilla/api";
 import type { InformerSync } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { Scales } from "../shared/scales.ts";
@@ -24,7 +33,7 @@ export class OwnerScales {
     const unmanaged: Pod[] = [];
     const owners = new Map<string, { pod: Stored<Pod>; owner: OwnerReference }>();
     for (const pod of pods) {
-      const owner = controllerOf(pod);
+      const owner = getControllerRef(pod);
       if (owner) owners.set(owner.uid, { pod, owner });
       else unmanaged.push(pod);
     }
@@ -61,7 +70,7 @@ export class OwnerScales {
     if (!isOfType(owner, ReplicaSets)) return undefined;
     const set = this.replicaSets.lister.get(owner.name, namespace);
     if (set?.metadata.uid !== owner.uid) return undefined;
-    const parent = controllerOf(set);
+    const parent = getControllerRef(set);
     if (!parent || !isOfType(parent, Deployments)) return set;
     const deployment = this.deployments.lister.get(parent.name, namespace);
     return deployment?.metadata.uid === parent.uid ? deployment : set;

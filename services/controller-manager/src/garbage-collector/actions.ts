@@ -4,7 +4,7 @@ import type { ApiClient } from "@flotilla/client";
 import { releasePatch, semanticEqual } from "@flotilla/controller";
 import { ALL_TYPES } from "../shared/resource-types.ts";
 import { tolerateNotFound, tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
-import { type Item, itemOf } from "./graph.ts";
+import { type Item, toGraphItem } from "./graph.ts";
 import type { CollectorAction } from "./plan.ts";
 
 const BUILT_IN = new Set(ALL_TYPES);
@@ -70,7 +70,7 @@ async function liveOf(client: ApiClient, { type, name, namespace, uid }: Item): 
  */
 async function getIfUnchanged(client: ApiClient, item: Item): Promise<KubeObject | undefined> {
   const live = await liveOf(client, item);
-  return live && semanticEqual(itemOf(item.type, live), item) ? live : undefined;
+  return live && semanticEqual(toGraphItem(item.type, live), item) ? live : undefined;
 }
 
 /**

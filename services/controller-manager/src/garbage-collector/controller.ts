@@ -2,7 +2,7 @@ import type { Stored } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { executeAction } from "./actions.ts";
 import { affectedByChange, affectedByRemoval } from "./affected.ts";
-import { DependencyGraph, itemOf, waitsForDependents } from "./graph.ts";
+import { DependencyGraph, toGraphItem, waitsForDependents } from "./graph.ts";
 import { warnAboutNamespaces } from "./namespace-warnings.ts";
 import { OwnerClassifier } from "./owners.ts";
 import { planItem } from "./plan.ts";
@@ -43,13 +43,13 @@ export function startGarbageCollector(context: Needs<"client" | "informers" | "r
   };
   objects.subscribe({
     changed(type, object) {
-      const item = itemOf(type, object);
+      const item = toGraphItem(type, object);
       const old = graph.set(item);
       warnAboutNamespaces(recorder, graph, item, old);
       check(affectedByChange(graph, item, old));
     },
     deleted(type, object) {
-      if (graph.dependents(object.metadata.uid).length > 0) owners.wasDeleted(itemOf(type, object));
+      if (graph.dependents(object.metadata.uid).length > 0) owners.wasDeleted(toGraphItem(type, object));
       forget(object);
     },
     lost: forget,

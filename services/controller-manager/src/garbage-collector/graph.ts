@@ -14,7 +14,7 @@ export interface Item {
   readonly finalizers: string[];
 }
 
-export function itemOf(type: ResourceType<KubeObject>, object: Stored): Item {
+export function toGraphItem(type: ResourceType<KubeObject>, object: Stored): Item {
   const { uid, name, namespace, ownerReferences, deletionTimestamp, finalizers } = object.metadata;
   const owners = ownerReferences ?? [];
   return { uid, type, name, namespace, owners, deleting: deletionTimestamp !== undefined, finalizers: finalizers ?? [] };

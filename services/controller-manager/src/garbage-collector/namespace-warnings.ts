@@ -1,4 +1,4 @@
-import { apiVersionOf, type OwnerReference } from "@flotilla/api";
+import { getApiVersion, type OwnerReference } from "@flotilla/api";
 import type { EventRecorder } from "@flotilla/client";
 import { type DependencyGraph, type Item, isCrossNamespace } from "./graph.ts";
 
@@ -20,6 +20,6 @@ export function warnAboutNamespaces(recorder: EventRecorder, graph: DependencyGr
 
 function warn(recorder: EventRecorder, { type, name, namespace = "", uid }: Item, ref: OwnerReference): void {
   const owner = `[${ref.apiVersion}/${ref.kind}, namespace: ${namespace}, name: ${ref.name}, uid: ${ref.uid}]`;
-  const object = { apiVersion: apiVersionOf(type), kind: type.kind, name, namespace, uid };
+  const object = { apiVersion: getApiVersion(type), kind: type.kind, name, namespace, uid };
   recorder.event(object, "Warning", "OwnerRefInvalidNamespace", `ownerRef ${owner} does not exist in namespace "${namespace}"`);
 }

@@ -1,7 +1,7 @@
 import { isApiError, type KubeObject, type OwnerReference, type ResourceType, type Stored } from "@flotilla/api";
 import { deleteOldest } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { type DependencyGraph, type Item, itemOf, waitsForDependents } from "./graph.ts";
+import { type DependencyGraph, type Item, toGraphItem, waitsForDependents } from "./graph.ts";
 import type { OwnerState } from "./plan.ts";
 
 /** How many deleted owners are remembered. All instances of a custom kind may be deleted together with it. */
@@ -49,7 +49,7 @@ export class OwnerClassifier {
     // An owner of an unknown kind cannot be resolved, and neither can the namespaced owner of a cluster-scoped object.
     if (!type || (type.namespaced && item.namespace === undefined)) return "solid";
     const live = await this.read(type, ref.name, type.namespaced ? item.namespace : undefined);
-    return live?.metadata.uid === ref.uid ? stateOfExisting(itemOf(type, live)) : "absent";
+    return live?.metadata.uid === ref.uid ? stateOfExisting(toGraphItem(type, live)) : "absent";
   }
 
   /** Returns undefined if the server has no such object. */

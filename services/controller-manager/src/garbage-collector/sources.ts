@@ -4,7 +4,7 @@ import type { Needs } from "../context.ts";
 import { CustomTypes } from "../shared/custom-types.ts";
 import { type DynamicInformer, startDynamicInformer } from "../shared/dynamic-informer.ts";
 import { ExtensionKinds } from "../shared/extension-kinds.ts";
-import { ALL_TYPES, typeOf } from "../shared/resource-types.ts";
+import { ALL_TYPES, findResourceType } from "../shared/resource-types.ts";
 import { CacheSyncGate } from "./cache-sync-gate.ts";
 
 export interface ObjectHandler {
@@ -37,7 +37,7 @@ export class Monitors {
 
   /** Returns undefined if no such kind is known at present. */
   typeOf(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
-    return typeOf(apiVersion, kind) ?? this.custom.find(apiVersion, kind) ?? this.extensions.find(apiVersion, kind);
+    return findResourceType(apiVersion, kind) ?? this.custom.find(apiVersion, kind) ?? this.extensions.find(apiVersion, kind);
   }
 
   /** Resolves when the objects of all known kinds have been listed. */

@@ -3,15 +3,15 @@ import { assert } from "@flotilla/base";
 import { printedSelector } from "../shared/printed-selector.ts";
 import type { MetricsSource } from "./metrics.ts";
 import {
-  averageOf,
+  computeAverage,
+  computeUtilization,
+  getRequests,
   groupPods,
   proposeFromPods,
   proposeFromTotal,
   type ReadinessDelays,
   replicasForAverageValue,
-  requestsOf,
   type Tolerance,
-  utilizationOf,
 } from "./replicas.ts";
 
 export type MetricSpec = NonNullable<NonNullable<HorizontalPodAutoscaler["spec"]>["metrics"]>[number];
@@ -123,19 +123,19 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
         pods,
         groups,
         tolerance,
-        (some) => averageOf(some) / desired,
+        (some) => computeAverage(some) / desired,
         () => desired,
       );
-      return { replicas, name: `${name} resource`, status: status({ averageValue: shown(averageOf(counted)) }) };
+      return { replicas, name: `${name} resource`, status: status({ averageValue: shown(computeAverage(counted)) }) };
     }
     const { averageUtilization } = metricTarget;
     assert(averageUtilization !== undefined, "validation requires averageValue or averageUtilization");
-    const requests = requestsOf(pods, name, container);
-    const ratioOf = (some: ReadonlyMap<string, number>) => utilizationOf(some, requests).percent / averageUtilization;
+    const requests = getRequests(pods, name, container);
+    const ratioOf = (some: ReadonlyMap<string, number>) => computeUtilization(some, requests).percent / averageUtilization;
     // A pod without a value is assumed to use all that it requests, or even more if the target is above that.
     const assumed = (pod: string) => Math.trunc((requests.get(pod)! * Math.max(100, averageUtilization)) / 100);
     const replicas = proposeFromPods(specReplicas, pods, groups, tolerance, ratioOf, assumed);
-    const { percent, average } = utilizationOf(counted, requests);
+    const { percent, average } = computeUtilization(counted, requests);
     const current = { averageUtilization: percent, averageValue: shown(average) };
     const what = container === undefined ? "resource" : "container resource";
     return { replicas, name: `${name} ${what} utilization (percentage of request)`, status: status(current) };
@@ -159,9 +159,9 @@ async function podsMetric(
   });
   const groups = groupPods(target.pods, values, undefined, target.readiness, target.nowMs);
   const desired = quantityMilliValue(metricTarget.averageValue);
-  const ratioOf = (some: ReadonlyMap<string, number>) => averageOf(some) / desired;
+  const ratioOf = (some: ReadonlyMap<string, number>) => computeAverage(some) / desired;
   const replicas = proposeFromPods(target.specReplicas, target.pods, groups, target.tolerance, ratioOf, () => desired);
-  const average = averageOf(new Map([...groups.counted].map(([pod, { value }]) => [pod, value])));
+  const average = computeAverage(new Map([...groups.counted].map(([pod, { value }]) => [pod, value])));
   return {
     replicas,
     name: `pods metric ${metric.name}`,

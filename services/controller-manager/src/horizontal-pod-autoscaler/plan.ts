@@ -40,7 +40,7 @@ export interface AutoscalerPlan {
   resize?: Resize;
 }
 
-export const sizeOf = ({ scale }: Target): number => scale.spec.replicas ?? 0;
+export const getSize = ({ scale }: Target): number => scale.spec.replicas ?? 0;
 
 /** Decides by the target's replica count alone, if possible: 0 disables autoscaling, and a count outside the min/max range is clamped. */
 export function planByReplicaCount(
@@ -66,7 +66,7 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
   }
   const message = "the HPA controller was able to get the target's current scale";
   draft.setCondition("AbleToScale", true, { reason: "SucceededGetScale", message });
-  const current = sizeOf(target);
+  const current = getSize(target);
   const history = view.history ?? { proposals: [{ atMs: nowMs, replicas: current }], added: [], removed: [] };
   const bySize = planByReplicaCount(autoscaler, current);
   if (bySize?.kind === "disabled") {
@@ -109,7 +109,7 @@ export function planResized(
   nowMs: number,
 ): AutoscalerPlan {
   const { target, replicas, reason, statuses } = resize;
-  const current = sizeOf(target);
+  const current = getSize(target);
   const draft = new StatusBuilder(status, nowMs);
   if (failure !== undefined) {
     const message = `the HPA controller was unable to update the target scale: ${failure}`;

@@ -110,7 +110,7 @@ function isWarmingUp({ status }: Pod, { atMs, windowMs }: PodMetric, readiness: 
  * container.
  * @throws Error if a request is missing, since a percentage is then undefined
  */
-export function requestsOf(pods: Stored<Pod>[], resource: string, container: string | undefined): Map<string, number> {
+export function getRequests(pods: Stored<Pod>[], resource: string, container: string | undefined): Map<string, number> {
   return new Map(
     pods.map((pod) => {
       const hasPodLevelRequests = container === undefined && Object.keys(pod.spec?.resources?.requests ?? {}).some(isPodLevelResource);
@@ -138,7 +138,7 @@ function containersRequest({ metadata, spec }: Pod, resource: string, container:
 }
 
 /** Returns the usage of all pods in percent of their requests, rounded down, and the average usage per pod. */
-export function utilizationOf(
+export function computeUtilization(
   values: ReadonlyMap<string, number>,
   requests: ReadonlyMap<string, number>,
 ): { percent: number; average: number } {
@@ -152,7 +152,7 @@ export function utilizationOf(
   return { percent: Math.trunc((used * 100) / requested), average: Math.trunc(used / known.length) };
 }
 
-export const averageOf = (values: ReadonlyMap<string, number>): number =>
+export const computeAverage = (values: ReadonlyMap<string, number>): number =>
   Math.trunc([...values.values()].reduce((sum, value) => sum + value, 0) / values.size);
 
 /**

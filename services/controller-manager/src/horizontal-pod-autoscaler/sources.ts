@@ -11,7 +11,7 @@ import type { Needs } from "../context.ts";
 import { type Scale, Scales } from "../shared/scales.ts";
 import { type Measured, MetricError, type MetricResult, measure } from "./measure.ts";
 import { MetricsSource } from "./metrics.ts";
-import { planByReplicaCount, sizeOf, type Target } from "./plan.ts";
+import { getSize, planByReplicaCount, type Target } from "./plan.ts";
 import type { Readings } from "./readings.ts";
 import type { Tolerance } from "./replicas.ts";
 
@@ -48,7 +48,7 @@ export class AutoscalerSources {
     nowMs: number,
   ): Promise<{ target: Target | { failure: string }; readings?: Readings }> {
     const target = await this.targetOf(autoscaler).catch((error) => ({ failure: (error as Error).message }));
-    if ("failure" in target || planByReplicaCount(autoscaler, sizeOf(target))) return { target };
+    if ("failure" in target || planByReplicaCount(autoscaler, getSize(target))) return { target };
     return { target, readings: await this.readMetrics(autoscaler, target.scale, nowMs) };
   }
 

@@ -1,4 +1,4 @@
-import { controllerOf, ignoreNotFound, isOfType, type Job, Jobs, type Pod, type Stored } from "@flotilla/api";
+import { getControllerRef, ignoreNotFound, isOfType, type Job, Jobs, type Pod, type Stored } from "@flotilla/api";
 import { type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { isFinished, isManagedElsewhere } from "./conditions.ts";
@@ -29,7 +29,7 @@ export function startOrphanRelease(
   });
 
   async function hasJob(pod: Pod): Promise<boolean> {
-    const owner = controllerOf(pod);
+    const owner = getControllerRef(pod);
     if (!owner) return false;
     if (!isOfType(owner, Jobs)) return true;
     const { namespace } = pod.metadata;
@@ -41,7 +41,7 @@ export function startOrphanRelease(
 
   const orphan = (pod: Pod) => {
     if (!isTracked(pod)) return undefined;
-    const owner = controllerOf(pod);
+    const owner = getControllerRef(pod);
     const job = owner && jobs.lister.get(owner.name, pod.metadata.namespace);
     return !job || job.metadata.uid !== owner.uid || isFinished(job) ? objectKey(pod.metadata) : undefined;
   };

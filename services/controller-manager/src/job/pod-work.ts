@@ -3,7 +3,7 @@ import type { ApiClient } from "@flotilla/client";
 import type { MutationCache } from "@flotilla/controller";
 import { forEachPod, type PodControl } from "../shared/pod-control.ts";
 import { isTracked, TRACKING_FINALIZER } from "./pods.ts";
-import { podOf } from "./template.ts";
+import { buildJobPod } from "./template.ts";
 import type { JobView } from "./view.ts";
 
 /** Creates, deletes and releases the pods of Jobs, and remembers the last written state of each pod. */
@@ -32,7 +32,7 @@ export class JobPodControl {
 
   /** Creates one pod for each entry of `indexes`, which is a completion index, or undefined if the Job is not indexed. */
   create(key: string, view: JobView, indexes: (number | undefined)[]): Promise<{ created: number; error?: unknown }> {
-    return this.control.create(key, view.job, indexes.length, (at) => podOf(view, indexes[at]));
+    return this.control.create(key, view.job, indexes.length, (at) => buildJobPod(view, indexes[at]));
   }
 
   /**

@@ -13,7 +13,7 @@ const MAX_PREFIX_CHARS = 58;
  * Creates a Job's pod. In an indexed Job, the pod gets its index as an annotation, a label, its hostname and an environment
  * variable.
  */
-export function podOf(view: JobView, index: number | undefined): Pod {
+export function buildJobPod(view: JobView, index: number | undefined): Pod {
   const { job } = view;
   const { metadata = {}, spec } = job.spec.template;
   const finalizers = [...new Set([...(metadata.finalizers ?? []), TRACKING_FINALIZER])];

@@ -1,4 +1,5 @@
 import {
+  getStorageClass,
   isAlreadyExists,
   type Node,
   type PersistentVolume,
@@ -7,7 +8,6 @@ import {
   PersistentVolumes,
   SELECTED_NODE,
   StorageClasses,
-  storageClassOf,
 } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { type EventRecorder, type Informer, objectKey, splitKey } from "@flotilla/client";
@@ -36,7 +36,7 @@ export function startProvisioning(context: Needs<"client" | "informers">, { reco
       if (!claim) return;
       await expand(claim);
       const node = nodes.lister.get(claim.metadata.annotations?.[SELECTED_NODE] ?? "");
-      const className = storageClassOf(claim) ?? "";
+      const className = getStorageClass(claim) ?? "";
       const step = planProvision(claim, classes.lister.get(className), node);
       if (step.kind === "none") return;
       if (step.kind === "refuse") {

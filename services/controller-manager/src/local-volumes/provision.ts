@@ -1,4 +1,5 @@
 import {
+  getStorageClass,
   LOCAL_PATH_FS_TYPE,
   type Node,
   type PersistentVolume,
@@ -8,7 +9,6 @@ import {
   STORAGE_PROVISIONER,
   type StorageClass,
   type Stored,
-  storageClassOf,
   storageRequest,
 } from "@flotilla/api";
 
@@ -77,7 +77,7 @@ function volumeFor(
     spec: {
       capacity: { storage: storageRequest(claim) },
       accessModes: claim.spec?.accessModes,
-      storageClassName: storageClassOf(claim),
+      storageClassName: getStorageClass(claim),
       persistentVolumeReclaimPolicy: storageClass.reclaimPolicy ?? "Delete",
       ...(storageClass.mountOptions ? { mountOptions: storageClass.mountOptions } : {}),
       volumeMode: "Filesystem",

@@ -1,7 +1,7 @@
-import { formatCidr, type IpRange, parseCidr, rangesOverlap, sizeOf } from "@flotilla/base";
+import { countAddresses, formatCidr, type IpRange, parseCidr, rangesOverlap } from "@flotilla/base";
 
 /** Parses a CIDR such as "10.244.0.0/16". @throws Error if it is invalid */
-export function rangeOf(text: string): IpRange {
+export function parseRange(text: string): IpRange {
   const range = parseCidr(text.trim());
   if (!range) throw new Error(`"${text}" is not a CIDR`);
   return range;
@@ -61,7 +61,7 @@ export class CidrSet {
     if (!rangesOverlap(range, this.clusterCidr)) return;
     const indexOf = (address: bigint) => Number((address - this.clusterCidr.address) / this.subnetSize);
     const first = range.address < this.clusterCidr.address ? 0 : indexOf(range.address);
-    const last = Math.min(this.size - 1, indexOf(range.address + sizeOf(range) - 1n));
+    const last = Math.min(this.size - 1, indexOf(range.address + countAddresses(range) - 1n));
     for (let index = first; index <= last; index++) yield index;
   }
 }

@@ -1,7 +1,7 @@
 import { findCondition, type Node } from "@flotilla/api";
 import type { Readiness } from "./health.ts";
 import { evictionTaint, NOT_READY, UNREACHABLE } from "./taints.ts";
-import { type EvictionRateLimiter, evictionRate, type ZoneSettings, type ZoneSizes, zoneOf, zoneState } from "./zones.ts";
+import { type EvictionRateLimiter, evictionRate, getZone, type ZoneSettings, type ZoneSizes, zoneState } from "./zones.ts";
 
 export interface EvictionDecision {
   /** The NoExecute taint that the node must have, undefined to remove it, or "keep" to change nothing. */
@@ -29,7 +29,7 @@ export function decideEviction(
   if (zones.areAllDown) return now(undefined);
   // A node that changes from not-ready to unreachable doesn't count towards the eviction rate again.
   if (TAINTS.some((taint) => hasNoExecuteTaint(node, taint))) return now(desired);
-  const zone = zoneOf(node);
+  const zone = getZone(node);
   const size = zones.of(zone);
   const token = limiter.take(zone, evictionRate(zoneState(size, settings.unhealthyZoneThreshold), size.ready + size.down, settings));
   return token === true ? now(desired) : { taint: "keep", waitMs: token };

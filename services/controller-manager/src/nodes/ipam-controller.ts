@@ -1,8 +1,8 @@
 import { type Node, Nodes, type Stored } from "@flotilla/api";
-import { familyOf, formatCidr, type IpRange } from "@flotilla/base";
+import { formatCidr, getIpFamily, type IpRange } from "@flotilla/base";
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { CidrSet, rangeOf } from "./cidr-set.ts";
+import { CidrSet, parseRange } from "./cidr-set.ts";
 
 /**
  * Allocates a subnet of the cluster CIDR to each node (spec.podCIDRs), in dual-stack clusters one of each IP family. Owns the CIDR sets.
@@ -14,14 +14,14 @@ export function startNodeIpamController(
   const { client, config, informers } = context;
   if (!config.allocateNodeCidrs || config.clusterCidrs.length === 0) return;
   const recorder = context.recorder("cidrAllocator");
-  const sets = config.clusterCidrs.map((cidr) => new CidrSet(rangeOf(cidr), config.nodeCidrMaskSizes[familyOf(cidr)]));
+  const sets = config.clusterCidrs.map((cidr) => new CidrSet(parseRange(cidr), config.nodeCidrMaskSizes[getIpFamily(cidr)]));
   const occupy = (range: IpRange) => {
     for (const set of sets) set.occupy(range);
   };
   const release = (range: IpRange) => {
     for (const set of sets) set.release(range);
   };
-  for (const cidr of config.serviceCidrs) occupy(rangeOf(cidr));
+  for (const cidr of config.serviceCidrs) occupy(parseRange(cidr));
   const nodes = informers.informer(Nodes);
   /** Subnets that have been allocated but are not in the cache yet, by node. */
   const assumed = new Map<string, IpRange[]>();
@@ -49,7 +49,7 @@ export function startNodeIpamController(
     },
   });
 
-  const podCidrsOf = ({ spec }: Node): IpRange[] => (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(rangeOf);
+  const podCidrsOf = ({ spec }: Node): IpRange[] => (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(parseRange);
   const occupyNodeCidrs = (node: Stored<Node>) => {
     const subnets = podCidrsOf(node);
     if (subnets.length === 0) return;

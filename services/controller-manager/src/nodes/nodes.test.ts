@@ -5,7 +5,7 @@ import { formatCidr, rangesOverlap, rfc3339, rfc3339Micro } from "@flotilla/base
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { startControllers } from "../testing/controllers.ts";
-import { CidrSet, rangeOf } from "./cidr-set.ts";
+import { CidrSet, parseRange } from "./cidr-set.ts";
 import { startTaintEvictionController } from "./eviction-controller.ts";
 import { planEviction } from "./eviction-plan.ts";
 import { startNodeIpamController } from "./ipam-controller.ts";
@@ -206,14 +206,17 @@ test("evictions in a zone slow down if many of its nodes are down", () => {
 });
 
 test("node CIDRs are allocated without overlap", async () => {
-  const set = new CidrSet(rangeOf("10.244.0.0/22"), 24);
-  set.occupy(rangeOf("10.244.1.0/24"));
+  const set = new CidrSet(parseRange("10.244.0.0/22"), 24);
+  set.occupy(parseRange("10.244.1.0/24"));
   const next = () => ((part) => part && formatCidr(part))(set.allocate());
   assert.deepEqual([next(), next(), next(), next()], ["10.244.0.0/24", "10.244.2.0/24", "10.244.3.0/24", undefined]);
-  set.release(rangeOf("10.244.2.0/24"));
+  set.release(parseRange("10.244.2.0/24"));
   assert.equal(next(), "10.244.2.0/24");
   assert.deepEqual(
-    [rangesOverlap(rangeOf("10.0.0.0/8"), rangeOf("10.96.0.0/12")), rangesOverlap(rangeOf("10.96.0.0/12"), rangeOf("10.244.0.0/16"))],
+    [
+      rangesOverlap(parseRange("10.0.0.0/8"), parseRange("10.96.0.0/12")),
+      rangesOverlap(parseRange("10.96.0.0/12"), parseRange("10.244.0.0/16")),
+    ],
     [true, false],
   );
   const c = startControllers([startNodeIpamController], { allocateNodeCidrs: true, clusterCidrs: ["10.244.0.0/16"] });

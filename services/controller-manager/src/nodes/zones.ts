@@ -16,7 +16,7 @@ const REGION = "topology.kubernetes.io/region";
 /** Nodes with this label are excluded from the disruption state of their zone and of the cluster. */
 const EXCLUDED = "node.kubernetes.io/exclude-disruption";
 
-export function zoneOf(node: Node): string {
+export function getZone(node: Node): string {
   const labels = node.metadata.labels ?? {};
   return `${labels[REGION] ?? ""}:${labels[ZONE] ?? ""}`;
 }
@@ -53,7 +53,7 @@ export class ZoneSizes {
 
   private count(node: Node, change: 1 | -1): void {
     if (node.metadata.labels?.[EXCLUDED] !== undefined) return;
-    const zone = zoneOf(node);
+    const zone = getZone(node);
     const size = this.of(zone);
     size[isConditionTrue(node.status?.conditions, "Ready") ? "ready" : "down"] += change;
     if (size.ready + size.down > 0) this.zones.set(zone, size);

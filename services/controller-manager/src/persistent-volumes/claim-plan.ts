@@ -1,8 +1,9 @@
 import {
   BIND_COMPLETED,
   BOUND_BY_CONTROLLER,
-  defaultStorageClassOf,
+  findDefaultStorageClass,
   findVolumeFor,
+  getStorageClass,
   isPodTerminal,
   isReservedFor,
   type PersistentVolume,
@@ -11,7 +12,6 @@ import {
   SELECTED_NODE,
   type StorageClass,
   type Stored,
-  storageClassOf,
   volumeMismatch,
 } from "@flotilla/api";
 import { normal, type PendingEvent, warning } from "../shared/events.ts";
@@ -73,12 +73,12 @@ function planNamed(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimS
 
 /** Plans a claim that accepts any matching volume. */
 function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: ClaimView): ClaimStep {
-  const className = storageClassOf(claim);
+  const className = getStorageClass(claim);
   const storageClass = classes.find(({ metadata }) => metadata.name === className);
   const waits = storageClass?.volumeBindingMode === "WaitForFirstConsumer";
   const volume = findVolumeFor(claim, volumes, { waits });
   if (volume) return { kind: "bind", volume };
-  const defaultClass = className === undefined ? defaultStorageClassOf(classes) : undefined;
+  const defaultClass = className === undefined ? findDefaultStorageClass(classes) : undefined;
   if (defaultClass?.metadata.name) return { kind: "assign-class", className: defaultClass.metadata.name };
   if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined) return { kind: "wait", event: waitingForConsumer(pods) };
   if (!className) {

@@ -1,5 +1,6 @@
 import {
   findVolumeFor,
+  getStorageClass,
   ignoreNotFound,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -8,12 +9,11 @@ import {
   Pods,
   type StorageClass,
   StorageClasses,
-  storageClassOf,
 } from "@flotilla/api";
 import { type ApiClient, type Informer, type InformerSync, objectKey, splitKey } from "@flotilla/client";
 import { MutationCache } from "@flotilla/controller";
 import type { Needs } from "../context.ts";
-import { claimsOf } from "../storage-protection/protection.ts";
+import { listClaims } from "../storage-protection/protection.ts";
 import type { ClaimView } from "./claim-plan.ts";
 
 /** Returns the key of the claim for which a volume is reserved, or "". */
@@ -38,7 +38,7 @@ export class BindingSources {
     this.claims = informers.informer(PersistentVolumeClaims);
     this.classes = informers.informer(StorageClasses);
     this.pods = informers.informer(Pods, {
-      indexers: { claim: (pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) },
+      indexers: { claim: (pod) => listClaims(pod).map((name) => `${pod.metadata.namespace}/${name}`) },
     });
     this.volumeMutations = new MutationCache(this.volumes);
     this.claimMutations = new MutationCache(this.claims);
@@ -98,7 +98,7 @@ export class BindingSources {
 
   /** Returns the keys of the claims that wait for this class, or for any class. */
   claimsOfClass({ metadata }: StorageClass): string[] {
-    return this.unbound((claim) => (storageClassOf(claim) ?? metadata.name) === metadata.name);
+    return this.unbound((claim) => (getStorageClass(claim) ?? metadata.name) === metadata.name);
   }
 
   private unbound(fits: (claim: PersistentVolumeClaim) => boolean): string[] {

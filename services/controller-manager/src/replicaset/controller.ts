@@ -1,5 +1,5 @@
 import {
-  controllerOf,
+  getControllerRef,
   type KubeObject,
   matchesLabelSelector,
   type OwnerReference,
@@ -93,7 +93,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
  * without an owner has no related pods, so it deletes its youngest pods even if older ones share a node.
  */
 function relatedPods<T>(set: ReplicaSet, sets: Lister<T>, pods: Lister<Pod>): Pod[] {
-  const owner = controllerOf(set)?.uid;
+  const owner = getControllerRef(set)?.uid;
   const siblings = owner ? sets.byIndex("controller", owner) : [];
   return siblings.flatMap(({ metadata }) => pods.byIndex("controller", metadata.uid));
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   apiError,
-  controllerOf,
+  getControllerRef,
   isApiError,
   isPodActive,
   isPodReady,
@@ -159,7 +159,7 @@ for (const [first, kind] of KINDS.entries()) {
       const { replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, conditions } = w.set().status;
       assert.deepEqual([replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, conditions ?? []], [6, 6, 6, 6, []]);
       assert.deepEqual(
-        w.members().map((pod) => controllerOf(pod)?.uid),
+        w.members().map((pod) => getControllerRef(pod)?.uid),
         Array(6).fill(w.set().metadata.uid),
       );
       assert.deepEqual(w.violations, []);

@@ -1,6 +1,6 @@
 import {
   CLAIM_PROTECTION,
-  controllerOf,
+  getControllerRef,
   isOfType,
   isPodTerminal,
   type Pod,
@@ -45,7 +45,7 @@ export function claimFrom({ spec }: ResourceClaimTemplate, pod: Pod, name: strin
 }
 
 /** Returns the names of the claims that a pod refers to, as far as they are known yet. */
-export function claimNamesOf({ spec, status }: Pod): string[] {
+export function listClaimNames({ spec, status }: Pod): string[] {
   const generated = (entry: string) => status?.resourceClaimStatuses?.find(({ name }) => name === entry)?.resourceClaimName;
   return (spec?.resourceClaims ?? []).flatMap(({ name, resourceClaimName }) => resourceClaimName ?? generated(name) ?? []);
 }
@@ -58,7 +58,7 @@ export function withUser(claim: ResourceClaim, pod: Pod): ResourceClaim | undefi
   const { name = "", uid = "", deletionTimestamp } = pod.metadata;
   if (!pod.spec?.nodeName || deletionTimestamp || isPodTerminal(pod)) return undefined;
   const isShared = pod.spec.resourceClaims?.some(({ resourceClaimName }) => resourceClaimName === claim.metadata.name);
-  if (!isShared && controllerOf(claim)?.uid !== uid) return undefined;
+  if (!isShared && getControllerRef(claim)?.uid !== uid) return undefined;
   const { allocation, reservedFor = [] } = claim.status ?? {};
   if (!allocation || claim.metadata.deletionTimestamp || reservedFor.some((user) => user.uid === uid)) return undefined;
   return { ...claim, status: { ...claim.status, reservedFor: [...reservedFor, { resource: "pods", name, uid }] } };
@@ -99,7 +99,7 @@ export function planResourceClaim(claim: ResourceClaim, podOf: (name: string) =>
     return { kind: "status", claim: { ...claim, status: { ...rest, ...(keepsAllocation ? { allocation } : {}), reservedFor } } };
   }
   if (held && metadata.deletionTimestamp && !status?.allocation) return { kind: "metadata", claim: withoutProtection(claim) };
-  const owner = controllerOf(claim);
+  const owner = getControllerRef(claim);
   const pod = owner && isOfType(owner, Pods) ? podOf(owner.name) : undefined;
   const ownerDone = pod !== undefined && pod.metadata.uid === owner?.uid && isDone(pod);
   return ownerDone && !metadata.deletionTimestamp ? { kind: "delete" } : { kind: "none" };

@@ -4,7 +4,7 @@ import { ControllerExpectations, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { claimFrom, type GeneratedClaim, generatedClaims } from "./plan.ts";
-import { type ClaimSources, ownersOf, usesClaims } from "./sources.ts";
+import { type ClaimSources, getOwners, usesClaims } from "./sources.ts";
 
 /** Creates the claims that pods request by templates, and writes the claims' names into the pods' status. */
 export function startPodLoop(context: Needs<"client" | "recorder">, sources: ClaimSources): void {
@@ -59,11 +59,11 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
 
   claims.subscribe({
     add: (claim) => {
-      for (const owner of ownersOf(claim)) expectations.creationObserved(owner);
+      for (const owner of getOwners(claim)) expectations.creationObserved(owner);
     },
   });
   loop.watch(pods, (pod) => (usesClaims(pod) ? objectKey(pod.metadata) : undefined));
-  loop.watch(claims, ownersOf);
+  loop.watch(claims, getOwners);
   const waiting = (namespace: string | undefined) => pods.lister.list({ namespace }).filter(usesClaims);
   loop.watch(templates, ({ metadata }) => waiting(metadata.namespace).map((pod) => objectKey(pod.metadata)), { on: ["add"] });
 }

@@ -1,6 +1,6 @@
 import { isOfType, type Pod, Pods, type ResourceClaim, type ResourceClaimTemplate } from "@flotilla/api";
 import { type Informer, objectKey } from "@flotilla/client";
-import { claimNamesOf } from "./plan.ts";
+import { listClaimNames } from "./plan.ts";
 
 /** What both loops read. */
 export interface ClaimSources {
@@ -16,11 +16,11 @@ export const usesClaims = ({ spec, status }: Pod): boolean =>
   (spec?.resourceClaims?.length ?? 0) > 0 || status?.extendedResourceClaimStatus !== undefined;
 
 /** Returns the keys of the pods for which a claim was created. */
-export const ownersOf = ({ metadata }: ResourceClaim): string[] =>
+export const getOwners = ({ metadata }: ResourceClaim): string[] =>
   (metadata.ownerReferences ?? []).filter((owner) => isOfType(owner, Pods)).map(({ name }) => `${metadata.namespace}/${name}`);
 
 /** Returns the keys of the claims that a pod refers to. */
-export const namedClaims = (pod: Pod): string[] => claimNamesOf(pod).map((name) => `${pod.metadata.namespace}/${name}`);
+export const namedClaims = (pod: Pod): string[] => listClaimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`);
 
 /** Returns the keys of the claims that a pod uses or that were created for it. */
 export function claimKeysForPod({ claims }: ClaimSources, pod: Pod): string[] {

@@ -1,8 +1,8 @@
 import {
-  attributesClassesOf,
   isPodTerminal,
   isTerminating,
   type KubeObject,
+  listAttributesClasses,
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
   type Pod,
@@ -100,4 +100,4 @@ function podReleases(pod: Pod, old: Pod): boolean {
 
 /** If an expansion is reverted, the claim uses less only once its status is updated. */
 const usageKey = (claim: PersistentVolumeClaim): string =>
-  JSON.stringify([claim.spec?.resources, claim.status?.allocatedResources, attributesClassesOf(claim)]);
+  JSON.stringify([claim.spec?.resources, claim.status?.allocatedResources, listAttributesClasses(claim)]);

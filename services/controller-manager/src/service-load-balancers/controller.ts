@@ -3,7 +3,7 @@ import { type ApiClient, objectKey, splitKey } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
-import { addressesOf, FINALIZER, planLoadBalancer } from "./plan.ts";
+import { FINALIZER, getIngressAddresses, planLoadBalancer } from "./plan.ts";
 
 /** MetalLB's resource for addresses. If the cluster has it, MetalLB gives Services their addresses. */
 const METALLB = "ipaddresspools.metallb.io";
@@ -66,7 +66,7 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
   });
 
   const takenByOthers = (key: string): Set<string> => {
-    const published = services.lister.list().map((service) => [objectKey(service.metadata), addressesOf(service)] as const);
+    const published = services.lister.list().map((service) => [objectKey(service.metadata), getIngressAddresses(service)] as const);
     return new Set([...published, ...allocated].flatMap(([owner, addresses]) => (owner === key ? [] : addresses)));
   };
   const enqueueAll = () => {
@@ -75,7 +75,8 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
   controller.watch(services, selfKey);
   // Another Service may be waiting for an address that becomes free.
   services.subscribe({
-    update: (service, old) => addressesOf(old).length > 0 && addressesOf(service).join() !== addressesOf(old).join() && enqueueAll(),
+    update: (service, old) =>
+      getIngressAddresses(old).length > 0 && getIngressAddresses(service).join() !== getIngressAddresses(old).join() && enqueueAll(),
     delete: ({ spec }) => spec?.type === "LoadBalancer" && enqueueAll(),
   });
   definitions.subscribe({

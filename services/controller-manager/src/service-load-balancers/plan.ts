@@ -1,10 +1,10 @@
 import type { Service } from "@flotilla/api";
-import { type AddressRange, familyOf, firstFreeAddress, formatIp, inAddressRange } from "@flotilla/base";
+import { type AddressRange, firstFreeAddress, formatIp, getIpFamily, inAddressRange } from "@flotilla/base";
 
 export const FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 
 const rangeText = ({ first, last }: AddressRange, word: string): string => `${formatIp(first)} ${word} ${formatIp(last)}`;
-const familyOfRange = ({ first }: AddressRange) => familyOf(formatIp(first));
+const familyOfRange = ({ first }: AddressRange) => getIpFamily(formatIp(first));
 
 export type Plan =
   | { kind: "nothing" }
@@ -37,7 +37,7 @@ export function planLoadBalancer(service: Service, { pool, taken, hasOtherProvid
     const poolFamilies = pool.map(familyOfRange).join(" and ");
     return { kind: "refuse", why: `the load balancer only has ${poolFamilies} addresses, and the Service only ${families.join(" and ")}` };
   }
-  const before = addressesOf(service);
+  const before = getIngressAddresses(service);
   const requested = spec.loadBalancerIP || undefined;
   if (requested !== undefined && (taken.has(requested) || !ranges.some((range) => inAddressRange(range, requested)))) {
     const between = ranges.map((range) => rangeText(range, "and")).join(" or ");
@@ -55,7 +55,7 @@ export function planLoadBalancer(service: Service, { pool, taken, hasOtherProvid
 }
 
 /** Returns the addresses in the status of a Service. Our load balancer gives each Service one for each of its IP families. */
-export const addressesOf = ({ status }: Service): string[] => (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
+export const getIngressAddresses = ({ status }: Service): string[] => (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
 
 /** Returns what the load balancer can't do, or undefined if it can serve the Service. */
 function problemOf({ ports = [] }: NonNullable<Service["spec"]>): string | undefined {

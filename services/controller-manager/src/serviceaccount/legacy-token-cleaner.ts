@@ -1,7 +1,7 @@
-import { ConfigMaps, INVALID_SINCE, Pods, type Secret, Secrets, ServiceAccounts, secretNamesOf } from "@flotilla/api";
+import { ConfigMaps, INVALID_SINCE, listSecretNames, Pods, type Secret, Secrets, ServiceAccounts } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
-import { dayOf, isDay, planLegacyTokens } from "./legacy-token-plan.ts";
+import { formatDay, isDay, planLegacyTokens } from "./legacy-token-plan.ts";
 
 /** The ConfigMap in which the API servers record since when they have tracked token use. */
 const TRACKING = "kube-apiserver-legacy-service-account-token-tracking";
@@ -22,7 +22,7 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
       const nowMs = clock.now();
       const periodMs = config.legacyTokenCleanUpPeriodMs;
       const plan = planLegacyTokens(secrets.lister.list(), { nowMs, periodMs, trackedSince, accountOf, isMounted });
-      for (const secret of plan.invalidate) await invalidate(secret, dayOf(nowMs)).catch(skip(secret));
+      for (const secret of plan.invalidate) await invalidate(secret, formatDay(nowMs)).catch(skip(secret));
       for (const secret of plan.remove) await remove(secret).catch(skip(secret));
       return { requeueAfterMs: PERIOD_MS };
     },
@@ -43,7 +43,7 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
   }
 
   function isMounted({ metadata: { name = "", namespace = "" } }: Secret): boolean {
-    return pods.lister.list({ namespace }).some(({ spec }) => spec !== undefined && secretNamesOf(spec).includes(name));
+    return pods.lister.list({ namespace }).some(({ spec }) => spec !== undefined && listSecretNames(spec).includes(name));
   }
 
   async function invalidate({ metadata }: Secret, day: string): Promise<void> {

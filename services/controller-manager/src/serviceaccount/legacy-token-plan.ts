@@ -4,13 +4,13 @@ import { rfc3339 } from "@flotilla/base";
 const TYPE = "kubernetes.io/service-account-token";
 const DAY_MS = 24 * 3600_000;
 
-export const dayOf = (timeMs: number): string => rfc3339(timeMs).slice(0, 10);
+export const formatDay = (timeMs: number): string => rfc3339(timeMs).slice(0, 10);
 
 /** Returns whether the text is a day such as "2026-02-28". */
 export function isDay(text: string | undefined): text is string {
   if (text === undefined || !/^\d{4}-\d{2}-\d{2}$/.test(text)) return false;
   const timeMs = Date.parse(text);
-  return !Number.isNaN(timeMs) && dayOf(timeMs) === text;
+  return !Number.isNaN(timeMs) && formatDay(timeMs) === text;
 }
 
 interface PlanInputs {
@@ -39,10 +39,10 @@ export function planLegacyTokens(secrets: readonly Secret[], inputs: PlanInputs)
     const { [LAST_USED]: lastUsed, [INVALID_SINCE]: invalidSince } = metadata.labels ?? {};
     if (secret.type !== TYPE || metadata.deletionTimestamp || Date.parse(metadata.creationTimestamp ?? "") >= limitMs) continue;
     // If the label is malformed, it is unknown whether the token is in use.
-    if (lastUsed !== undefined && (!isDay(lastUsed) || lastUsed >= dayOf(limitMs))) continue;
+    if (lastUsed !== undefined && (!isDay(lastUsed) || lastUsed >= formatDay(limitMs))) continue;
     if (!accountOf(secret)?.secrets?.some(({ name }) => name === metadata.name) || isMounted(secret)) continue;
     if (!isDay(invalidSince)) plan.invalidate.push(secret);
-    else if (invalidSince < dayOf(limitMs)) plan.remove.push(secret);
+    else if (invalidSince < formatDay(limitMs)) plan.remove.push(secret);
   }
   return plan;
 }

@@ -15,7 +15,7 @@ import {
 import { rfc3339 } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { startLegacyTokenCleaner } from "./legacy-token-cleaner.ts";
-import { dayOf } from "./legacy-token-plan.ts";
+import { formatDay } from "./legacy-token-plan.ts";
 
 const DAY_MS = 24 * 3600_000;
 const CREATED = "2020-01-01T00:00:00Z";
@@ -27,7 +27,7 @@ const CREATED = "2020-01-01T00:00:00Z";
 async function outcomeOf(labels: (day: (ago: number) => string) => Record<string, string>, change: Partial<Setup> = {}): Promise<string> {
   const { trackedDays = 11, generated = true, pod, created = CREATED } = change;
   const c = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriodMs: 10 * DAY_MS });
-  const day = (ago: number) => dayOf(c.clock.now() - ago * DAY_MS);
+  const day = (ago: number) => formatDay(c.clock.now() - ago * DAY_MS);
   c.api.seed(ConfigMaps, {
     metadata: { name: "kube-apiserver-legacy-service-account-token-tracking", namespace: "kube-system" },
     data: { since: day(trackedDays) },

@@ -1,6 +1,6 @@
 import { type Endpoints, isPodReady, type Pod, type Service } from "@flotilla/api";
 import { semanticEqual } from "@flotilla/controller";
-import { addressOf, familiesOf, hasAddress, isHeadless, podHostname, podPorts, podReference } from "./pod-endpoints.ts";
+import { getFamilies, getPodAddress, hasAddress, isHeadless, podHostname, podPorts, podReference } from "./pod-endpoints.ts";
 
 type Subset = NonNullable<Endpoints["subsets"]>[number];
 type Address = NonNullable<Subset["addresses"]>[number];
@@ -35,10 +35,10 @@ export function planEndpoints(service: Service, pods: Pod[], existing: Endpoints
 /** Returns one subset for each combination of ports that pods have in common. */
 function subsetsOf(service: Service, pods: Pod[]): Subset[] {
   const publishAll = service.spec?.publishNotReadyAddresses === true;
-  const [family] = familiesOf(service);
+  const [family] = getFamilies(service);
   const groups = new Map<string, Required<Subset>>();
   for (const pod of pods) {
-    const ip = family && addressOf(pod, family);
+    const ip = family && getPodAddress(pod, family);
     if (!ip || !hasAddress(pod, publishAll)) continue;
     const ports = podPorts(service, pod).map(({ name, ...port }) => ({ ...(name ? { name } : {}), ...port }));
     if (ports.length === 0 && (service.spec?.ports ?? []).length > 0) continue;

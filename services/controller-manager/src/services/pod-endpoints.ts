@@ -1,5 +1,5 @@
 import { isPodTerminal, type Pod, type Service } from "@flotilla/api";
-import { familyOf, type IpFamily } from "@flotilla/base";
+import { getIpFamily, type IpFamily } from "@flotilla/base";
 
 export interface PortView {
   name: string;
@@ -15,14 +15,14 @@ export function hasAddress(pod: Pod, includeTerminating: boolean): boolean {
 }
 
 /** Returns the pod's address of an IP family. */
-export function addressOf(pod: Pod, family: IpFamily): string | undefined {
+export function getPodAddress(pod: Pod, family: IpFamily): string | undefined {
   const ips = [...(pod.status?.podIPs ?? []).map((p) => p.ip), pod.status?.podIP];
-  return ips.find((ip) => ip && familyOf(ip) === family);
+  return ips.find((ip) => ip && getIpFamily(ip) === family);
 }
 
 /** Returns the IP families of a service, the primary one first. */
-export function familiesOf({ spec }: Service): IpFamily[] {
-  return spec?.ipFamilies?.length ? (spec.ipFamilies as IpFamily[]) : [familyOf(spec?.clusterIP ?? "")];
+export function getFamilies({ spec }: Service): IpFamily[] {
+  return spec?.ipFamilies?.length ? (spec.ipFamilies as IpFamily[]) : [getIpFamily(spec?.clusterIP ?? "")];
 }
 
 /** Returns the service's ports with the numbers that this pod uses. Named ports that the pod doesn't have are left out. */

@@ -1,5 +1,5 @@
 import { matchesLabels, type Pod, type Service, type Stored } from "@flotilla/api";
-import { type Informer, labelKey, labelKeysOf } from "@flotilla/client";
+import { getLabelKeys, type Informer, labelKey } from "@flotilla/client";
 import { type Reconciler, selfKey } from "@flotilla/controller";
 import { isSelecting } from "./pod-endpoints.ts";
 
@@ -14,7 +14,7 @@ export const selectorIndex = {
 /** Queues each service that a change of a service or pod may affect. The informer of the services must have the `selectorIndex`. */
 export function watchServices(controller: Reconciler, services: Informer<Service>, pods: Informer<Pod>): void {
   const selecting = (pod: Pod) =>
-    labelKeysOf(pod)
+    getLabelKeys(pod)
       .flatMap((key) => services.lister.byIndex("selector", key))
       .filter((service) => isSelecting(service) && matchesLabels(service.spec.selector ?? {}, pod.metadata.labels))
       .map(selfKey);

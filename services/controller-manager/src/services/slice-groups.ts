@@ -1,7 +1,7 @@
 import { type EndpointSlice, type Endpoints, isPodReady, type Node, type Pod, type Service, Services, type Stored } from "@flotilla/api";
-import { familyOf, formatIp, parseIp } from "@flotilla/base";
+import { formatIp, getIpFamily, parseIp } from "@flotilla/base";
 import { controllerRef } from "@flotilla/controller";
-import { addressOf, familiesOf, hasAddress, isHeadless, type PortView, podHostname, podPorts, podReference } from "./pod-endpoints.ts";
+import { getFamilies, getPodAddress, hasAddress, isHeadless, type PortView, podHostname, podPorts, podReference } from "./pod-endpoints.ts";
 import type { EndpointGroup, SliceEndpoint } from "./slice-plan.ts";
 
 export const SERVICE_NAME = "kubernetes.io/service-name";
@@ -18,10 +18,10 @@ export function strandedPods(service: Service, pods: Pod[], nodeOf: (name: strin
 
 /** Groups the service's pods by IP family and ports. Without pods, each family has one empty group. */
 export function groupsOfService(service: Service, pods: Pod[], nodeOf: (name: string) => Node | undefined): EndpointGroup[] {
-  return familiesOf(service).flatMap((addressType) => {
+  return getFamilies(service).flatMap((addressType) => {
     const groups = new Map<string, EndpointGroup>();
     for (const pod of pods) {
-      const ip = addressOf(pod, addressType);
+      const ip = getPodAddress(pod, addressType);
       if (!ip || !hasAddress(pod, true)) continue;
       const ports = podPorts(service, pod);
       const key = JSON.stringify(ports);
@@ -88,7 +88,7 @@ export function groupsOfEndpoints(endpoints: Endpoints): EndpointGroup[] {
     const ports: PortView[] = (subset.ports ?? []).map((p) => ({ ...p, name: p.name ?? "", protocol: p.protocol ?? "TCP" }));
     const add = (addresses: typeof subset.addresses, ready: boolean) => {
       for (const { ip, hostname, nodeName, targetRef } of addresses ?? []) {
-        const addressType = familyOf(ip);
+        const addressType = getIpFamily(ip);
         const key = addressType + JSON.stringify(ports);
         const group = groups.get(key) ?? { addressType, ports, endpoints: [] };
         groups.set(key, group);

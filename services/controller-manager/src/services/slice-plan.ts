@@ -1,4 +1,4 @@
-import { controllerOf, type EndpointSlice } from "@flotilla/api";
+import { type EndpointSlice, getControllerRef } from "@flotilla/api";
 import type { IpFamily } from "@flotilla/base";
 import { semanticEqual } from "@flotilla/controller";
 import { sameStrings } from "./endpoints-plan.ts";
@@ -25,7 +25,7 @@ const ENDPOINTS_PER_SLICE = 100;
 export function planSlices(groups: EndpointGroup[], all: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {
   const active = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   // The slices of an earlier owner with the same name are replaced, since the garbage collector may delete them at any moment.
-  const existing = active.filter((slice) => controllerOf(slice)?.uid === controllerOf({ metadata: base })?.uid);
+  const existing = active.filter((slice) => getControllerRef(slice)?.uid === getControllerRef({ metadata: base })?.uid);
   const foreign = active.filter((slice) => !existing.includes(slice));
   const writes: SliceWrite[] = [];
   const left = new Set(existing);

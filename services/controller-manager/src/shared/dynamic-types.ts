@@ -1,4 +1,4 @@
-import { apiVersionOf, isOfType, type KubeObject, type ResourceType } from "@flotilla/api";
+import { getApiVersion, isOfType, type KubeObject, type ResourceType } from "@flotilla/api";
 
 export interface TypeHandler {
   added(type: ResourceType<KubeObject>): void;
@@ -29,7 +29,7 @@ export abstract class DynamicTypes {
   /** Adds or replaces a kind, or removes it if `next` is undefined. */
   protected set(key: string, next: ResourceType<KubeObject> | undefined): void {
     const before = this.types.get(key);
-    if (before && next && apiVersionOf(before) === apiVersionOf(next)) return;
+    if (before && next && getApiVersion(before) === getApiVersion(next)) return;
     if (before) {
       this.types.delete(key);
       for (const handler of this.handlers) handler.removed(before);

@@ -1,4 +1,4 @@
-import { APIServices, apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api";
+import { APIServices, getApiVersion, type KubeObject, type ResourceType } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { DynamicTypes } from "./dynamic-types.ts";
 import { discoverExtensionTypes } from "./extension-types.ts";
@@ -40,7 +40,7 @@ export class ExtensionKinds extends DynamicTypes {
   private update(types: readonly ResourceType<KubeObject>[], stale: ReadonlySet<string>): void {
     const found = new Map(types.map((type) => [keyOf(type), type]));
     for (const type of this.all()) {
-      if (!found.has(keyOf(type)) && !stale.has(apiVersionOf(type))) this.set(keyOf(type), undefined);
+      if (!found.has(keyOf(type)) && !stale.has(getApiVersion(type))) this.set(keyOf(type), undefined);
     }
     for (const [key, type] of found) this.set(key, type);
   }

@@ -1,9 +1,9 @@
-import { controllerOf, type KubeObject, type Stored } from "@flotilla/api";
+import { getControllerRef, type KubeObject, type Stored } from "@flotilla/api";
 import type { Lister } from "@flotilla/client";
 
 /** Indexes objects by the uid of their controller, which is "" for those without one. */
 export const controllerIndex = {
-  controller: (object: Pick<KubeObject, "metadata">): string[] => [controllerOf(object)?.uid ?? ""],
+  controller: (object: Pick<KubeObject, "metadata">): string[] => [getControllerRef(object)?.uid ?? ""],
 };
 
 /** Returns the objects that this owner controls, and those that it could adopt. The lister must have the `controllerIndex`. */

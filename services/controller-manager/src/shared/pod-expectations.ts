@@ -1,11 +1,11 @@
-import { controllerOf, isOfType, isPodTerminating, type Pod, type ResourceType, type Stored } from "@flotilla/api";
+import { getControllerRef, isOfType, isPodTerminating, type Pod, type ResourceType, type Stored } from "@flotilla/api";
 import { type Informer, objectKey } from "@flotilla/client";
 import type { ControllerExpectations } from "@flotilla/controller";
 
 /** Reports pods that appear in or disappear from the cache to the expectations of their owner, if that is of this type. */
 export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, expectations: ControllerExpectations): void {
   const ownerOf = ({ metadata }: Pod) => {
-    const owner = controllerOf({ metadata });
+    const owner = getControllerRef({ metadata });
     return owner && isOfType(owner, type) ? objectKey({ namespace: metadata.namespace, name: owner.name }) : undefined;
   };
   const observeDeletion = (pod: Stored<Pod>) => {

@@ -10,7 +10,7 @@ import {
   type ResourceType,
   type Stored,
 } from "@flotilla/api";
-import { incremented } from "@flotilla/base";
+import { incrementInt64 } from "@flotilla/base";
 import type { ApiClient, Informer } from "@flotilla/client";
 import { controllerRef, safeEncode, sameTemplate } from "@flotilla/controller";
 import { claim } from "./claim.ts";
@@ -39,13 +39,13 @@ export function revisionData(template: PodTemplateSpec): RevisionData {
   return sorted({ spec: { template: { ...template, metadata: template.metadata ?? {}, $patch: "replace" } } }) as RevisionData;
 }
 
-export function templateOf(revision: ControllerRevision): PodTemplateSpec | undefined {
+export function getTemplate(revision: ControllerRevision): PodTemplateSpec | undefined {
   const { $patch: _, ...template } = (revision.data as RevisionData | undefined)?.spec?.template ?? {};
   return "spec" in template ? (template as PodTemplateSpec) : undefined;
 }
 
 export const holdsTemplate = (revision: ControllerRevision, template: PodTemplateSpec): boolean =>
-  sameTemplate(templateOf(revision), template);
+  sameTemplate(getTemplate(revision), template);
 
 /** Hashes the patch and the number of collisions with FNV-1 (32 bits), as upstream does for the names of revisions. */
 export function revisionHash(data: RevisionData, collisionCount: number): string {
@@ -78,7 +78,7 @@ export function newRevision(
 }
 
 /** Returns the number of the revision that follows the last one of a sorted list. */
-export const nextRevision = (inOrder: readonly ControllerRevision[]): Int64 => incremented(inOrder.at(-1)?.revision ?? 0);
+export const nextRevision = (inOrder: readonly ControllerRevision[]): Int64 => incrementInt64(inOrder.at(-1)?.revision ?? 0);
 
 export const byRevision = (a: Stored<ControllerRevision>, b: Stored<ControllerRevision>): number =>
   (a.revision < b.revision ? -1 : a.revision > b.revision ? 1 : 0) ||
@@ -106,7 +106,7 @@ export async function createRevision(client: ApiClient, revision: ControllerRevi
     // Either the revision was created a moment ago and is not in the cache yet, or two templates have the same hash.
     const { name, namespace } = revision.metadata;
     const found = await client.get(ControllerRevisions, name!, { namespace });
-    return sameTemplate(templateOf(found), templateOf(revision)) ? found : undefined;
+    return sameTemplate(getTemplate(found), getTemplate(revision)) ? found : undefined;
   }
 }
 

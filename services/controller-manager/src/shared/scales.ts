@@ -2,7 +2,7 @@ import { isNotFound, isOfType, type KubeObject, type ResourceType } from "@floti
 import type { ApiClient } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { CustomTypes } from "./custom-types.ts";
-import { ALL_TYPES, typeOf } from "./resource-types.ts";
+import { ALL_TYPES, findResourceType } from "./resource-types.ts";
 
 /** An autoscaling/v1 Scale, which contains the size of an object of any scalable kind. */
 export interface Scale extends KubeObject {
@@ -20,7 +20,7 @@ export class Scales {
     this.custom = new CustomTypes(context);
   }
 
-  /** The informer that must be synced before `typeOf` knows the custom kinds. */
+  /** The informer that must be synced before `findResourceType` knows the custom kinds. */
   get informer(): CustomTypes["informer"] {
     return this.custom.informer;
   }
@@ -28,7 +28,7 @@ export class Scales {
   /** Finds the type of a kind. If the API version is not served, another version of its group is used. */
   typeOf(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
     const sibling = () => ALL_TYPES.find((type) => isOfType({ apiVersion, kind }, type));
-    return typeOf(apiVersion, kind) ?? sibling() ?? this.custom.find(apiVersion, kind);
+    return findResourceType(apiVersion, kind) ?? sibling() ?? this.custom.find(apiVersion, kind);
   }
 
   get(type: ResourceType<unknown>, namespace: string, name: string): Promise<Scale> {

@@ -9,13 +9,13 @@ import {
   StatefulSets,
 } from "@flotilla/api";
 import { controllerRef, semanticEqual } from "@flotilla/controller";
-import { claimName, isInOrdinalRange, ordinalOf } from "./identity.ts";
+import { claimName, isInOrdinalRange, parseOrdinal } from "./identity.ts";
 
 type NamedClaim = PersistentVolumeClaim & { metadata: { name: string } };
 
 /** Returns the claims of one pod, created from the StatefulSet's templates. */
-export function claimsOf(set: StatefulSet, pod: Pod): NamedClaim[] {
-  const ordinal = ordinalOf(pod);
+export function buildClaims(set: StatefulSet, pod: Pod): NamedClaim[] {
+  const ordinal = parseOrdinal(pod);
   return (set.spec?.volumeClaimTemplates ?? []).map((template) => {
     const labels = { ...template.metadata?.labels, ...set.spec.selector.matchLabels };
     const { creationTimestamp: _, ...metadata } = template.metadata ?? {};
@@ -47,7 +47,7 @@ export function planClaimOwners(set: StatefulSet, pod: Pod, claim: PersistentVol
 
 function ownerByPolicy(set: StatefulSet, pod: Pod): OwnerReference | undefined {
   const { whenDeleted = "Retain", whenScaled = "Retain" } = set.spec?.persistentVolumeClaimRetentionPolicy ?? {};
-  if (whenScaled === "Delete" && !isInOrdinalRange(set, ordinalOf(pod))) return controllerRef(Pods, pod);
+  if (whenScaled === "Delete" && !isInOrdinalRange(set, parseOrdinal(pod))) return controllerRef(Pods, pod);
   return whenDeleted === "Delete" ? controllerRef(StatefulSets, set) : undefined;
 }
 

@@ -17,7 +17,7 @@ import { claim } from "../shared/claim.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { ownedRevisions } from "../shared/revisions.ts";
 import { findRevisions, truncateHistory } from "./history.ts";
-import { isMember, revisionOf } from "./identity.ts";
+import { getRevision, isMember } from "./identity.ts";
 import { planStatefulSet } from "./plan.ts";
 import { StatefulPodControl } from "./pod-control.ts";
 
@@ -58,7 +58,7 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
       const status = { ...plan.status, collisionCount };
       if (!semanticEqual(status, set.status)) await client.updateStatus(StatefulSets, { ...set, status });
       if (error) throw error;
-      await truncateHistory(client, set, setRevisions, new Set([current.name, update.name, ...owned.map(revisionOf)]));
+      await truncateHistory(client, set, setRevisions, new Set([current.name, update.name, ...owned.map(getRevision)]));
       const waits = [
         nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now()),
         plan.waitsForClaim ? CLAIM_POLL_INTERVAL_MS : undefined,

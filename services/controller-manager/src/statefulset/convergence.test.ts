@@ -15,7 +15,7 @@ import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { serve } from "../testing/kubelet.ts";
 import { startStatefulSetController } from "./controller.ts";
-import { isInOrdinalRange, ordinalOf } from "./identity.ts";
+import { isInOrdinalRange, parseOrdinal } from "./identity.ts";
 
 /**
  * Simulates random events for a StatefulSet: new images (some bad), replica counts and partitions, pods that fail, are evicted or whose
@@ -57,7 +57,7 @@ function setUp(random: Random) {
   /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
   const violations: string[] = [];
   c.api.react("delete", "pods", ({ name }) => {
-    const expected = c.api.all(Pods).filter((pod) => isInOrdinalRange(db(), ordinalOf(pod)));
+    const expected = c.api.all(Pods).filter((pod) => isInOrdinalRange(db(), parseOrdinal(pod)));
     const victim = expected.find((pod) => pod.metadata.name === name);
     if (isUserAction || !isCacheFresh || !victim || !runs(victim)) return undefined;
     const down = db().spec!.replicas! - expected.filter(runs).length;

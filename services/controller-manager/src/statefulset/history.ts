@@ -3,12 +3,12 @@ import type { ApiClient } from "@flotilla/client";
 import {
   createRevision,
   deleteRevisions,
+  getTemplate,
   holdsTemplate,
   newRevision,
   nextRevision,
   revisionData,
   revisionHash,
-  templateOf,
 } from "../shared/revisions.ts";
 import type { Revision } from "./plan.ts";
 
@@ -22,7 +22,7 @@ export interface SetRevisions {
   collisionCount: number;
 }
 
-const asRevision = (r: Stored<ControllerRevision>): Revision => ({ name: r.metadata.name, template: templateOf(r)! });
+const asRevision = (r: Stored<ControllerRevision>): Revision => ({ name: r.metadata.name, template: getTemplate(r)! });
 
 /**
  * Finds the revision of the current template, or creates it.

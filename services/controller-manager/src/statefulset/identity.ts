@@ -8,13 +8,13 @@ const NAME_LABEL = "statefulset.kubernetes.io/pod-name";
 const INDEX_LABEL = "apps.kubernetes.io/pod-index";
 
 /** Returns the ordinal at the end of a pod's name, or -1 if it has none and thus belongs to no StatefulSet. */
-export function ordinalOf(pod: Pod): number {
+export function parseOrdinal(pod: Pod): number {
   const digits = /-(\d+)$/.exec(pod.metadata.name ?? "")?.[1];
   return digits === undefined || Number(digits) > 2 ** 31 - 1 ? -1 : Number(digits);
 }
 
 export const isMember = (set: StatefulSet, pod: Stored<Pod>): boolean =>
-  ordinalOf(pod) >= 0 && pod.metadata.name.replace(/-\d+$/, "") === set.metadata.name;
+  parseOrdinal(pod) >= 0 && pod.metadata.name.replace(/-\d+$/, "") === set.metadata.name;
 
 export const startOrdinal = (set: StatefulSet): number => set.spec?.ordinals?.start ?? 0;
 
@@ -24,7 +24,7 @@ export function isInOrdinalRange(set: StatefulSet, ordinal: number): boolean {
   return ordinal >= start && ordinal < start + (set.spec?.replicas ?? 1);
 }
 
-export const revisionOf = (pod: Pod): string => pod.metadata.labels?.[REVISION_LABEL] ?? "";
+export const getRevision = (pod: Pod): string => pod.metadata.labels?.[REVISION_LABEL] ?? "";
 
 export const claimName = (template: { metadata?: { name?: string } }, set: StatefulSet, ordinal: number): string =>
   `${template.metadata?.name}-${set.metadata.name}-${ordinal}`;
@@ -43,7 +43,7 @@ export function statefulPod(set: StatefulSet, ordinal: number, revision: { name:
  * Returns the pod with the labels and volumes that belong to its ordinal. If it has them already, the same object is returned.
  */
 export function withIdentity(set: StatefulSet, pod: Pod): Pod {
-  const ordinal = ordinalOf(pod);
+  const ordinal = parseOrdinal(pod);
   const { name } = pod.metadata;
   assert(name, "a StatefulSet's pod is named after its ordinal");
   const templates = set.spec?.volumeClaimTemplates ?? [];

@@ -12,8 +12,8 @@ import {
 } from "@flotilla/api";
 import { isNonEmpty } from "@flotilla/base";
 import { omitEmpty } from "@flotilla/controller";
-import { claimsOf, isStale, planClaimOwners } from "./claims.ts";
-import { isInOrdinalRange, ordinalOf, revisionOf, startOrdinal, statefulPod, withIdentity } from "./identity.ts";
+import { buildClaims, isStale, planClaimOwners } from "./claims.ts";
+import { getRevision, isInOrdinalRange, parseOrdinal, startOrdinal, statefulPod, withIdentity } from "./identity.ts";
 
 export interface Revision {
   name: string;
@@ -65,7 +65,7 @@ export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
   if (set.metadata.deletionTimestamp !== undefined) return plan;
   const ordered = set.spec?.podManagementPolicy !== "Parallel";
   const replicas = Array.from({ length: set.spec?.replicas ?? 1 }, (_, i) => slot(view, startOrdinal(set) + i));
-  const condemned = pods.filter((pod) => !isInOrdinalRange(set, ordinalOf(pod))).sort((a, b) => ordinalOf(b) - ordinalOf(a));
+  const condemned = pods.filter((pod) => !isInOrdinalRange(set, parseOrdinal(pod))).sort((a, b) => parseOrdinal(b) - parseOrdinal(a));
 
   const replicaSteps: Step[] = [];
   plan.phases.push(replicaSteps);
@@ -94,7 +94,7 @@ export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
 type Slot = { pod: Stored<Pod>; exists: true } | { pod: Pod; exists: false };
 
 function slot(view: StatefulSetView, ordinal: number): Slot {
-  const pod = view.pods.find((p) => ordinalOf(p) === ordinal);
+  const pod = view.pods.find((p) => parseOrdinal(p) === ordinal);
   return pod ? { pod, exists: true } : { pod: statefulPod(view.set, ordinal, revisionFor(view, ordinal)), exists: false };
 }
 
@@ -102,7 +102,7 @@ function slot(view: StatefulSetView, ordinal: number): Slot {
 function revisionFor({ set, pods, current, update }: StatefulSetView, ordinal: number): Revision {
   const { type = "RollingUpdate", rollingUpdate } = set.spec?.updateStrategy ?? {};
   if (type !== "RollingUpdate") return update;
-  const kept = rollingUpdate ? (rollingUpdate.partition ?? 0) : pods.filter((p) => isAlive(p) && revisionOf(p) === current.name).length;
+  const kept = rollingUpdate ? (rollingUpdate.partition ?? 0) : pods.filter((p) => isAlive(p) && getRevision(p) === current.name).length;
   return ordinal < startOrdinal(set) + kept ? current : update;
 }
 
@@ -116,9 +116,9 @@ function processReplica(
   const { set } = view;
   // This includes pods that have succeeded, since a node restart can terminate pods with any exit code.
   if (exists && isPodTerminal(pod)) return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
-  const missing = claimsOf(set, pod).filter((claim) => !view.claim(claim.metadata.name));
+  const missing = buildClaims(set, pod).filter((claim) => !view.claim(claim.metadata.name));
   if (!exists) {
-    const existing = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name) ?? []);
+    const existing = buildClaims(set, pod).flatMap((claim) => view.claim(claim.metadata.name) ?? []);
     const stale = existing.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
     const terminating = existing.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
@@ -135,7 +135,7 @@ function processReplica(
 }
 
 function claimOwnerSteps(view: StatefulSetView, pod: Pod): Step[] {
-  return claimsOf(view.set, pod).flatMap((desired): Step[] => {
+  return buildClaims(view.set, pod).flatMap((desired): Step[] => {
     const claim = view.claim(desired.metadata.name);
     const ownerReferences = claim && planClaimOwners(view.set, pod, claim);
     return ownerReferences ? [{ kind: "claim-owners", pod, claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } } }] : [];
@@ -148,7 +148,7 @@ function rollingUpdate(view: StatefulSetView, replicas: Slot[], deleted: Readonl
   if (type !== "RollingUpdate") return [];
   for (const { pod, exists } of replicas.slice(rolling?.partition ?? 0).reverse()) {
     const absent = !exists || deleted.has(pod);
-    if (!absent && !isPodTerminating(pod) && revisionOf(pod) !== view.update.name) return [pod];
+    if (!absent && !isPodTerminating(pod) && getRevision(pod) !== view.update.name) return [pod];
     // Pods are updated one at a time. The next one must wait until this one is available.
     if (absent || isUnavailable(view, pod)) return [];
   }
@@ -167,8 +167,8 @@ function statusOf(view: StatefulSetView): StatefulSetStatus {
   const counts = {
     replicas: pods.length,
     readyReplicas: count(isRunningAndReady),
-    currentReplicas: count((pod) => isAlive(pod) && revisionOf(pod) === current.name),
-    updatedReplicas: count((pod) => isAlive(pod) && revisionOf(pod) === update.name),
+    currentReplicas: count((pod) => isAlive(pod) && getRevision(pod) === current.name),
+    updatedReplicas: count((pod) => isAlive(pod) && getRevision(pod) === update.name),
   };
   const desired = set.spec?.replicas ?? 1;
   const { type = "RollingUpdate" } = set.spec?.updateStrategy ?? {};

@@ -11,7 +11,7 @@ import {
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
-import { ATTRIBUTES_FINALIZER, attributesOf, claimsOf, planFinalizers, usesClaim, VOLUME_FINALIZER } from "./protection.ts";
+import { ATTRIBUTES_FINALIZER, getAttributesClassNames, listClaims, planFinalizers, usesClaim, VOLUME_FINALIZER } from "./protection.ts";
 
 /** Removes the finalizer of deleted claims, which admission has set, as soon as no pod uses them. */
 export function startClaimProtection(context: Needs<"client" | "informers">): void {
@@ -36,7 +36,7 @@ export function startClaimProtection(context: Needs<"client" | "informers">): vo
     },
   });
   controller.watch(claims, keyIfDeletedOrMissing(CLAIM_FINALIZER));
-  controller.watch(pods, (pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`), { on: ["update", "delete"] });
+  controller.watch(pods, (pod) => listClaims(pod).map((name) => `${pod.metadata.namespace}/${name}`), { on: ["update", "delete"] });
 }
 
 /** Removes the finalizer of deleted volumes as soon as they are not bound to a claim. */
@@ -65,7 +65,7 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
     name: "volumeattributesclass_protection",
     reconcile: async (name) => {
       const found = classes.lister.get(name);
-      const inUse = [...claims.lister.list(), ...volumes.lister.list()].some((user) => attributesOf(user).includes(name));
+      const inUse = [...claims.lister.list(), ...volumes.lister.list()].some((user) => getAttributesClassNames(user).includes(name));
       const finalizers = found && planFinalizers(found, ATTRIBUTES_FINALIZER, inUse);
       if (!finalizers) return;
       await tolerateNotFound(client.update(VolumeAttributesClasses, { ...found, metadata: { ...found.metadata, finalizers } }));
@@ -73,7 +73,7 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
   });
   controller.watch(classes, keyIfDeletedOrMissing(ATTRIBUTES_FINALIZER));
   const enqueueClasses = (user: PersistentVolumeClaim | PersistentVolume) => {
-    for (const name of attributesOf(user)) controller.queue.add(name);
+    for (const name of getAttributesClassNames(user)) controller.queue.add(name);
   };
   claims.subscribe({ update: (_, old) => enqueueClasses(old), delete: enqueueClasses });
   volumes.subscribe({ update: (_, old) => enqueueClasses(old), delete: enqueueClasses });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { PersistentVolumeClaims, PersistentVolumes, type Pod, Pods, VolumeAttributesClasses } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { startAttributesClassProtection, startClaimProtection, startVolumeProtection } from "./controller.ts";
-import { claimsOf, usesClaim } from "./protection.ts";
+import { listClaims, usesClaim } from "./protection.ts";
 
 const pod = (phase: string): Pod => ({
   metadata: { name: "p", namespace: "n" },
@@ -25,7 +25,7 @@ const claim = (name: string) => ({
 });
 
 test("a pod uses its own claims and those of its ephemeral volumes", () => {
-  assert.deepEqual(claimsOf(pod("Running")), ["data", "p-e"]);
+  assert.deepEqual(listClaims(pod("Running")), ["data", "p-e"]);
 });
 
 test("a pod without a node uses no claim, and one that is shut down doesn't use those of its ephemeral volumes", () => {

@@ -1,10 +1,10 @@
-import { attributesClassesOf, type ObjectMeta, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "@flotilla/api";
+import { listAttributesClasses, type ObjectMeta, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "@flotilla/api";
 
 export const VOLUME_FINALIZER = "kubernetes.io/pv-protection";
 export const ATTRIBUTES_FINALIZER = "kubernetes.io/vac-protection";
 
 /** Returns the names of the claims that a pod uses, including those created for its ephemeral volumes. */
-export function claimsOf(pod: Pod): string[] {
+export function listClaims(pod: Pod): string[] {
   return (pod.spec?.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => [
     ...(persistentVolumeClaim ? [persistentVolumeClaim.claimName] : []),
     ...(ephemeral ? [`${pod.metadata.name}-${name}`] : []),
@@ -20,12 +20,12 @@ export function usesClaim(pod: Pod, claim: string): boolean {
   if (!pod.spec?.nodeName) return false;
   const isShutDown = pod.metadata.deletionTimestamp !== undefined && pod.metadata.deletionGracePeriodSeconds === 0;
   if (isShutDown) return (pod.spec.volumes ?? []).some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim);
-  return claimsOf(pod).includes(claim);
+  return listClaims(pod).includes(claim);
 }
 
 /** Returns the names of the VolumeAttributesClasses to which a claim or volume refers. */
-export const attributesOf = (object: PersistentVolumeClaim | PersistentVolume): string[] =>
-  attributesClassesOf(object as PersistentVolumeClaim);
+export const getAttributesClassNames = (object: PersistentVolumeClaim | PersistentVolume): string[] =>
+  listAttributesClasses(object as PersistentVolumeClaim);
 
 /**
  * Returns the finalizers that the object must get, or undefined if it has the right ones. Admission only sets `finalizer` on new objects,

@@ -2,7 +2,7 @@ import { CustomResourceDefinitions, ValidatingAdmissionPolicies } from "@flotill
 import { selfKey } from "@flotilla/controller";
 import { typeCheck } from "@flotilla/kube-cel";
 import { type Needs, startReconciler } from "../context.ts";
-import { kindsOf } from "./kinds.ts";
+import { getKinds } from "./kinds.ts";
 
 const MANAGER = "validatingadmissionpolicy-status-controller";
 
@@ -14,7 +14,7 @@ export function startPolicyStatusController(context: Needs<"client" | "informers
   const { client, informers } = context;
   const policies = informers.informer(ValidatingAdmissionPolicies);
   const definitions = informers.informer(CustomResourceDefinitions);
-  const kinds = kindsOf(() => definitions.lister.list());
+  const kinds = getKinds(() => definitions.lister.list());
   const controller = startReconciler(context, [policies, definitions], {
     name: "validatingadmissionpolicy-status",
     workers: 5,

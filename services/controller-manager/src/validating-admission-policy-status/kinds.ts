@@ -1,11 +1,11 @@
-import { type CustomResourceDefinition, type JsonSchema, type ResourceType, schemaOf, structuralOf } from "@flotilla/api";
+import { buildStructural, type CustomResourceDefinition, getSchemaName, type JsonSchema, type ResourceType } from "@flotilla/api";
 import * as handles from "@flotilla/api/kinds/types.ts";
-import { builtinType, type Kinds, type KnownKind, typeOf, withMetadata } from "@flotilla/kube-cel";
+import { builtinType, type Kinds, type KnownKind, toCelType, withMetadata } from "@flotilla/kube-cel";
 
 const BUILTIN = Object.values(handles) as ResourceType[];
 
 /** Finds the kinds whose schemas are known: the built-in ones and those of the given definitions. */
-export function kindsOf(definitions: () => readonly CustomResourceDefinition[]): Kinds {
+export function getKinds(definitions: () => readonly CustomResourceDefinition[]): Kinds {
   return {
     byResource: (group, version, resource) =>
       [
@@ -25,12 +25,12 @@ const isKnown = (kind: KnownKind | undefined): kind is KnownKind => kind !== und
 
 function builtinKind(matches: (type: ResourceType) => boolean, group: string, version: string): KnownKind | undefined {
   const found = BUILTIN.find((each) => each.group === group && each.version === version && matches(each));
-  const type = found && builtinType(schemaOf(found));
+  const type = found && builtinType(getSchemaName(found));
   return type && { group, version, kind: found.kind, type };
 }
 
 function customKind({ spec }: CustomResourceDefinition, version: string): KnownKind | undefined {
   const schema = spec.versions.find(({ name, served }) => served && name === version)?.schema?.openAPIV3Schema as JsonSchema | undefined;
-  const type = schema && typeOf(structuralOf(schema), true);
+  const type = schema && toCelType(buildStructural(schema), true);
   return type && { group: spec.group, version, kind: spec.names.kind, type: withMetadata(type) };
 }

@@ -1,4 +1,4 @@
-import { nameServersOf, withPort } from "../resolv-conf.ts";
+import { parseNameServers, withPort } from "../resolv-conf.ts";
 import { type Hosts, readHosts } from "./hosts.ts";
 import { isWithin, normalize } from "./names.ts";
 import { CorefileError, type Directive, parseCorefile } from "./parse.ts";
@@ -145,7 +145,7 @@ function readForward(
   if (from === undefined || to.length === 0) throw new CorefileError(line, "forward needs a zone and servers");
   const servers = to.flatMap((server) => {
     if (server === "/etc/resolv.conf") return context.systemServers;
-    if (server.startsWith("/")) return nameServersOf(context.readFile(server));
+    if (server.startsWith("/")) return parseNameServers(context.readFile(server));
     if (server.startsWith("tls://")) return [`tls://${withPort(server.slice("tls://".length), 853)}`];
     if (/^(https|grpc):\/\//.test(server)) reportUnsupported(`forward to ${server}`);
     else return [withPort(server.replace(/^dns:\/\//, ""))];

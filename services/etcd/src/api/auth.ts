@@ -9,7 +9,7 @@ import { tokenPrefix } from "../auth/simple-tokens.ts";
 import type { AuthStore } from "../auth/store.ts";
 import { type AuthInfo, PERMISSIONS, type Permission, ROOT } from "../auth/types.ts";
 import { rpcError } from "../errors.ts";
-import { type ApiContext, authenticated, linearizable, proposed, reply } from "./context.ts";
+import { type ApiContext, linearizable, proposeAsync, reply, withAuthentication } from "./context.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
 type Response = MessageFns<any>;
@@ -19,12 +19,12 @@ export function serveAuth(router: Router, c: ApiContext): void {
   const { stateMachine } = c.replica;
   const { passwords } = c.access.options;
   const method = (name: string, run: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>) =>
-    router.unary(`/etcdserverpb.Auth/${name}`, authenticated(c, run));
+    router.unary(`/etcdserverpb.Auth/${name}`, withAuthentication(c, run));
 
   /** Defines a method that changes something: `commandOf` turns its request into the command for the log. */
   const change = (name: string, response: Response, commandOf: (request: Buffer) => AuthCommand | Promise<AuthCommand>) =>
     method(name, async (request, call, authInfo) => {
-      await proposed(c, authInfo, "auth", Buffer.from(JSON.stringify(await commandOf(request))));
+      await proposeAsync(c, authInfo, "auth", Buffer.from(JSON.stringify(await commandOf(request))));
       reply(c, call, response, {});
     });
   /** Defines a method that only reads. */
@@ -117,7 +117,7 @@ async function authenticate(c: ApiContext, { name, password }: pb.AuthenticateRe
       continue;
     }
     const command: AuthCommand = { op: "authenticate", name, prefix: tokenPrefix(c.random) };
-    const result = await proposed(c, { user: "", revision: 0 }, "auth", Buffer.from(JSON.stringify(command)));
+    const result = await proposeAsync(c, { user: "", revision: 0 }, "auth", Buffer.from(JSON.stringify(command)));
     // If the auth store changed during the check, the password may have changed too, so the loop checks it again.
     if (stateMachine.auth.revision === revision && result.kind === "token") return result.token;
   }

@@ -9,7 +9,7 @@ import { type Member, memberId } from "../members.ts";
 import type { Replica } from "../node/replica.ts";
 import type { ConfEntry } from "../node/state-machine.ts";
 import { PEER_PATH } from "../peer/peer.ts";
-import { type ApiContext, authenticated, headerOf, linearizable, reply } from "./context.ts";
+import { type ApiContext, buildResponseHeader, linearizable, reply, withAuthentication } from "./context.ts";
 
 const MAX_LEARNERS = 1;
 /** A learner may become a voter once it has this share of the leader's log (90 %, as in etcd). */
@@ -22,12 +22,12 @@ export function serveCluster(router: Router, c: ApiContext): void {
   const { stateMachine } = c.replica;
   const members = () => [...stateMachine.members.values()].sort((a, b) => a.id - b.id).map(toWire);
   const method = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
-    router.unary(`/etcdserverpb.Cluster/${name}`, authenticated(c, run));
+    router.unary(`/etcdserverpb.Cluster/${name}`, withAuthentication(c, run));
   /** Defines a method that changes the membership, which only an administrator may do. */
   const change = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
     router.unary(
       `/etcdserverpb.Cluster/${name}`,
-      authenticated(c, async (request, call, authInfo) => {
+      withAuthentication(c, async (request, call, authInfo) => {
         stateMachine.auth.requireAdmin(authInfo);
         await run(request, call);
       }),
@@ -36,7 +36,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
   /** Responds with the current members. The header's revision is 0, as in etcd, because membership has no revision. */
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   const respond = (call: UnaryCall, message: MessageFns<any>, more: object = {}) =>
-    reply(c, call, message, { header: headerOf(c, 0), members: members(), ...more });
+    reply(c, call, message, { header: buildResponseHeader(c, 0), members: members(), ...more });
 
   method("MemberList", async (request, call) => {
     if (decode(rpc.MemberListRequest, request).linearizable) await linearizable(c);

@@ -26,7 +26,7 @@ export interface ApiContext {
   readonly limits: { maxRequestBytes: number; maxTxnOps: number; quotaBytes: number };
 }
 
-export const headerOf = (c: ApiContext, revision = c.replica.stateMachine.store.revision) => ({
+export const buildResponseHeader = (c: ApiContext, revision = c.replica.stateMachine.store.revision) => ({
   clusterId: c.clusterId,
   memberId: c.memberId,
   revision,
@@ -35,7 +35,7 @@ export const headerOf = (c: ApiContext, revision = c.replica.stateMachine.store.
 
 /** Sends a response of this type, with its header. */
 export function reply(c: ApiContext, call: UnaryCall, message: MessageFns<object>, value: object): void {
-  call.reply(encode(message, { header: headerOf(c), ...value }));
+  call.reply(encode(message, { header: buildResponseHeader(c), ...value }));
 }
 
 export const linearizable = (c: ApiContext): Promise<void> =>
@@ -59,11 +59,11 @@ export function propose(
  * Does the same as `propose`, but returns a promise.
  * @throws RpcError
  */
-export const proposed = (c: ApiContext, authInfo: AuthInfo, kind: CommandKind, payload: Buffer): Promise<Result> =>
+export const proposeAsync = (c: ApiContext, authInfo: AuthInfo, kind: CommandKind, payload: Buffer): Promise<Result> =>
   new Promise((resolve, reject) => propose(c, authInfo, kind, payload, undefined, (r) => (r instanceof Error ? reject(r) : resolve(r))));
 
 /** Turns an async function into a handler that knows its caller. An error that the function throws fails the call. */
-export const authenticated =
+export const withAuthentication =
   (c: ApiContext, handler: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>) =>
   (request: Buffer, call: UnaryCall): void => {
     c.access

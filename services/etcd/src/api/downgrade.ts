@@ -4,7 +4,7 @@ import type { UnaryCall } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
 import { rpcError } from "../errors.ts";
 import { CLUSTER_VERSION } from "../version.ts";
-import { type ApiContext, linearizable, proposed, reply } from "./context.ts";
+import { type ApiContext, linearizable, proposeAsync, reply } from "./context.ts";
 
 const VALIDATE = 0;
 const CANCEL = 2;
@@ -18,7 +18,7 @@ export async function downgrade(c: ApiContext, request: Buffer, call: UnaryCall,
   stateMachine.auth.requireAdmin(authInfo);
   const { action, version } = decode(rpc.DowngradeRequest, request);
   await linearizable(c);
-  const announce = (target: string) => proposed(c, authInfo, "downgrade", Buffer.from(JSON.stringify({ target })));
+  const announce = (target: string) => proposeAsync(c, authInfo, "downgrade", Buffer.from(JSON.stringify({ target })));
   if ((action as number) === CANCEL) {
     if (stateMachine.downgrade === "") throw rpcError("noInflightDowngrade");
     await announce("");

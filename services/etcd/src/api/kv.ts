@@ -2,8 +2,8 @@ import { range, txn } from "@flotilla/mvcc";
 import type { Router, UnaryCall, Writer } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
 import type { CommandKind } from "../codec/command.ts";
-import { compactOf, deleteOf, putOf, type RangeRequest, rangeOf, txnOf } from "../codec/kv-requests.ts";
-import { framed, writeDelete, writePut, writeRange, writeTxn } from "../codec/kv-responses.ts";
+import { type RangeRequest, toCompactCommand, toDeleteCommand, toPutCommand, toRangeCommand, toTxnCommand } from "../codec/kv-requests.ts";
+import { encodeResponseFrame, writeDelete, writePut, writeRange, writeTxn } from "../codec/kv-responses.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import { type Result, writesValues } from "../node/state-machine.ts";
 import { type ApiContext, propose } from "./context.ts";
@@ -41,19 +41,19 @@ export function serveKv(router: Router, c: ApiContext): void {
   };
 
   router.unary("/etcdserverpb.KV/Range", (request, call) => {
-    const q = rangeOf(request);
+    const q = toRangeCommand(request);
     checkRange(q);
     read(call, q.serializable, (authInfo) => sendRange(c, call, authInfo, q));
   });
 
   router.unary("/etcdserverpb.KV/Put", (request, call) => {
-    const op = putOf(request);
+    const op = toPutCommand(request);
     checkPut(op);
     if (!checkQuota(c, call, request.length)) return;
     write(call, "put", request, op, (result) => {
       const prev = op.prevKv && result.kind === "put" ? result.prev : undefined;
       call.replyFramed(
-        framed(64 + (prev ? prev.key.length + prev.size : 0), (w) => {
+        encodeResponseFrame(64 + (prev ? prev.key.length + prev.size : 0), (w) => {
           writePut(c.header.write(w, stateMachine.store.revision, c.replica.node.term), prev);
         }),
       );
@@ -61,12 +61,12 @@ export function serveKv(router: Router, c: ApiContext): void {
   });
 
   router.unary("/etcdserverpb.KV/DeleteRange", (request, call) => {
-    const op = deleteOf(request);
+    const op = toDeleteCommand(request);
     checkRange(op);
     write(call, "delete", request, op, (result) => {
       if (result.kind !== "delete") return;
       call.replyFramed(
-        framed(64, (w) => {
+        encodeResponseFrame(64, (w) => {
           c.header.write(w, stateMachine.store.revision, c.replica.node.term);
           writeDelete(w, result.deleted, op.prevKv ? result.prev : []);
         }),
@@ -75,7 +75,7 @@ export function serveKv(router: Router, c: ApiContext): void {
   });
 
   router.unary("/etcdserverpb.KV/Txn", (request, call) => {
-    const op = txnOf(request, txnSizeMax(c.limits.maxTxnOps));
+    const op = toTxnCommand(request, txnSizeMax(c.limits.maxTxnOps));
     checkTxn(op, c.limits.maxTxnOps);
     if (isReadOnly(op)) {
       return read(call, isSerializable(op), (authInfo) => {
@@ -92,8 +92,8 @@ export function serveKv(router: Router, c: ApiContext): void {
   router.unary("/etcdserverpb.KV/Compact", (request, call) => {
     c.access.run(call, (authInfo) => {
       stateMachine.auth.requireUser(authInfo);
-      write(call, "compact", request, compactOf(request), () => {
-        call.replyFramed(framed(48, (w) => c.header.write(w, stateMachine.store.revision, c.replica.node.term)));
+      write(call, "compact", request, toCompactCommand(request), () => {
+        call.replyFramed(encodeResponseFrame(48, (w) => c.header.write(w, stateMachine.store.revision, c.replica.node.term)));
       });
     });
   });
@@ -108,7 +108,7 @@ function sendRange(c: ApiContext, call: UnaryCall, authInfo: AuthInfo, q: RangeR
     let size = 64;
     for (const v of result.kvs) size += v.key.length + (q.keysOnly ? 0 : v.size) + 48;
     const write = (w: Writer) => writeRange(c.header.write(w, store.revision, c.replica.node.term), result, q.keysOnly);
-    call.replyFramed(framed(size, write, call.borrow(size)));
+    call.replyFramed(encodeResponseFrame(size, write, call.borrow(size)));
   } catch (error) {
     call.fail(toRpcError(error));
   }
@@ -116,7 +116,7 @@ function sendRange(c: ApiContext, call: UnaryCall, authInfo: AuthInfo, q: RangeR
 
 function sendTxn(c: ApiContext, call: UnaryCall, result: Parameters<typeof writeTxn>[1]): void {
   call.replyFramed(
-    framed(256, (w) => {
+    encodeResponseFrame(256, (w) => {
       c.header.write(w, result.revision, c.replica.node.term);
       writeTxn(w, result);
     }),

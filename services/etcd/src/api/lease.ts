@@ -9,7 +9,7 @@ import { rpcError } from "../errors.ts";
 import { type LeaseTimes, leaseTimes, renewLease } from "../node/lease-times.ts";
 import { decodeLeaseTimes } from "../node/peer-service.ts";
 import { PEER_PATH } from "../peer/peer.ts";
-import { type ApiContext, authenticated, headerOf, linearizable, propose, reply } from "./context.ts";
+import { type ApiContext, buildResponseHeader, linearizable, propose, reply, withAuthentication } from "./context.ts";
 
 const FORWARD_TRIES = 10;
 const FORWARD_WAIT_MS = 100;
@@ -56,7 +56,7 @@ export function serveLease(router: Router, c: ApiContext): void {
       onLeader(c, "LeaseKeepAlive", ID, renewLease).then(
         ({ ttlSeconds }) => {
           // The response for a lease that no longer exists has a TTL of 0, as in etcd.
-          call.send(encode(rpc.LeaseKeepAliveResponse, { header: headerOf(c), ID, TTL: Math.max(0, ttlSeconds) }));
+          call.send(encode(rpc.LeaseKeepAliveResponse, { header: buildResponseHeader(c), ID, TTL: Math.max(0, ttlSeconds) }));
           renewing--;
           endWhenDone();
         },
@@ -83,13 +83,13 @@ export function serveLease(router: Router, c: ApiContext): void {
       keys: attached.map((k) => Buffer.from(k, "latin1")),
     });
   };
-  router.unary("/etcdserverpb.Lease/LeaseTimeToLive", authenticated(c, timeToLive));
+  router.unary("/etcdserverpb.Lease/LeaseTimeToLive", withAuthentication(c, timeToLive));
 
   const list = async (_request: Buffer, call: UnaryCall) => {
     await linearizable(c);
     reply(c, call, rpc.LeaseLeasesResponse, { leases: [...stateMachine.lessor.all()].map(({ id }) => ({ ID: id })) });
   };
-  router.unary("/etcdserverpb.Lease/LeaseLeases", authenticated(c, list));
+  router.unary("/etcdserverpb.Lease/LeaseLeases", withAuthentication(c, list));
 }
 
 /**

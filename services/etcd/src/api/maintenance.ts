@@ -6,7 +6,7 @@ import type { AuthInfo } from "../auth/types.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import { ALARM_NAMES } from "../node/state-machine.ts";
 import { SERVER_VERSION } from "../version.ts";
-import { type ApiContext, authenticated, reply } from "./context.ts";
+import { type ApiContext, reply, withAuthentication } from "./context.ts";
 import { downgrade } from "./downgrade.ts";
 import { serveSnapshot } from "./snapshot.ts";
 
@@ -18,7 +18,7 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
   const { replica } = c;
   const { stateMachine } = replica;
   const method = (name: string, run: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>) =>
-    router.unary(`/etcdserverpb.Maintenance/${name}`, authenticated(c, run));
+    router.unary(`/etcdserverpb.Maintenance/${name}`, withAuthentication(c, run));
   const admin = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
     method(name, async (request, call, authInfo) => {
       stateMachine.auth.requireAdmin(authInfo);
@@ -86,7 +86,7 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
 
   router.unary(
     "/etcdserverpb.Maintenance/Downgrade",
-    authenticated(c, (request, call, authInfo) => downgrade(c, request, call, authInfo)),
+    withAuthentication(c, (request, call, authInfo) => downgrade(c, request, call, authInfo)),
   );
   serveSnapshot(router, c);
 }

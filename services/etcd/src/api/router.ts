@@ -1,7 +1,7 @@
 import type { Clock, Timer, Tracer } from "@flotilla/base";
 import type { Headers } from "@flotilla/rpc/transport";
 import { Router, type StreamCall, type StreamCallHandler, type UnaryHandler } from "@flotilla/rpc/transport";
-import { rangeOf } from "../codec/kv-requests.ts";
+import { toRangeCommand } from "../codec/kv-requests.ts";
 import { rpcError } from "../errors.ts";
 import type { Replica } from "../node/replica.ts";
 import { tracedHandler } from "./tracing.ts";
@@ -87,6 +87,6 @@ export class ClientRouter extends Router {
 
 /** Whether a learner may serve this call: its own status, health checks and serializable reads. */
 function isForLearners(path: string, request: Buffer): boolean {
-  if (path === RANGE) return rangeOf(request).serializable;
+  if (path === RANGE) return toRangeCommand(request).serializable;
   return path === STATUS || path.startsWith(HEALTH);
 }

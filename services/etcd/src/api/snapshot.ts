@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Router, StreamCall } from "@flotilla/rpc/transport";
-import { bucketsOf, versionsByRevision } from "../restore/backend.ts";
+import { buildBuckets, versionsByRevision } from "../restore/backend.ts";
 import { boltSize, writeBolt } from "../restore/bolt/writer.ts";
-import { type ApiContext, headerOf } from "./context.ts";
+import { type ApiContext, buildResponseHeader } from "./context.ts";
 
 /**
  * Serves Maintenance.Snapshot. The state is streamed in etcd's bbolt format, so that etcdctl can inspect it and etcd can restore it. The
@@ -34,7 +34,7 @@ async function stream(c: ApiContext, call: StreamCall, client: { closed: boolean
   const { stateMachine } = c.replica;
   const yieldToEventLoop = () => new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
   const send = async (blob: Buffer, remainingBytes: number) => {
-    call.send(encode(rpc.SnapshotResponse, { header: headerOf(c), remainingBytes, blob }));
+    call.send(encode(rpc.SnapshotResponse, { header: buildResponseHeader(c), remainingBytes, blob }));
     if (call.writable || client.closed) return yieldToEventLoop();
     await new Promise<void>((resolve) => {
       client.wake = resolve;
@@ -44,7 +44,7 @@ async function stream(c: ApiContext, call: StreamCall, client: { closed: boolean
   // writes.
   const release = stateMachine.store.hold();
   try {
-    const buckets = bucketsOf(stateMachine, versionsByRevision(stateMachine.store));
+    const buckets = buildBuckets(stateMachine, versionsByRevision(stateMachine.store));
     const hash = createHash("sha256");
     let remaining = boltSize(buckets);
     for (const chunk of writeBolt(buckets)) {

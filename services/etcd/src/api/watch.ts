@@ -4,7 +4,7 @@ import { decode, goError, RpcError } from "@flotilla/rpc";
 import type { WatchCreateRequest } from "@flotilla/rpc/etcd";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Router, StreamCall, Writer } from "@flotilla/rpc/transport";
-import { framed } from "../codec/kv-responses.ts";
+import { encodeResponseFrame } from "../codec/kv-responses.ts";
 import type { ApiContext } from "./context.ts";
 import { EventCache } from "./event-cache.ts";
 
@@ -200,7 +200,7 @@ class WatchSession implements WatchSink {
 
   private send(id: number, revision: number, body: (w: Writer) => void = () => {}, size = 0): void {
     this.call.sendFramed(
-      framed(size + 64, (w) => {
+      encodeResponseFrame(size + 64, (w) => {
         this.c.header.write(w, revision, this.c.replica.node.term).int(0x10, id);
         body(w);
       }),

@@ -1,4 +1,4 @@
-import { COMMANDS, type CommandKind, kindOf } from "../codec/command.ts";
+import { COMMANDS, type CommandKind, toCommandKind } from "../codec/command.ts";
 import type { AuthInfo } from "./types.ts";
 
 /**
@@ -27,7 +27,7 @@ export function sign(authInfo: AuthInfo, kind: CommandKind, payload: Uint8Array)
 }
 
 export function readSigned(bytes: Buffer): Signed {
-  const kind = kindOf(bytes[0]!);
+  const kind = toCommandKind(bytes[0]!);
   const end = HEADER_BYTES + bytes.readUInt16LE(9);
   const user = bytes.toString("utf8", HEADER_BYTES, end);
   return { kind, authInfo: { user, revision: bytes.readDoubleLE(1) }, payload: bytes.subarray(end) };

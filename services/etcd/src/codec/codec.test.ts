@@ -8,14 +8,14 @@ import { Batch, type Message as WireMessage } from "@flotilla/rpc/raft";
 import { Writer } from "@flotilla/rpc/transport";
 import fc from "fast-check";
 import { readBatch, writeBatch } from "../peer/codec.ts";
-import { deleteOf, putOf, rangeOf, txnOf } from "./kv-requests.ts";
+import { toDeleteCommand, toPutCommand, toRangeCommand, toTxnCommand } from "./kv-requests.ts";
 
 test("KV requests that the generated code has written are decoded", () => {
   const key = Buffer.from([0x6b, 0, 0xff]);
   const put = rpc.PutRequest.encode(
     rpc.PutRequest.create({ key, value: Buffer.from("v"), lease: "-5", prevKv: true, ignoreLease: true }),
   ).finish();
-  assert.deepEqual(putOf(Buffer.from(put)), {
+  assert.deepEqual(toPutCommand(Buffer.from(put)), {
     key: "k\0\xff",
     value: Buffer.from("v"),
     lease: "-5",
@@ -33,13 +33,13 @@ test("KV requests that the generated code has written are decoded", () => {
     countOnly: true,
     minModRevision: 2,
   });
-  const q = rangeOf(Buffer.from(rpc.RangeRequest.encode(range).finish()));
+  const q = toRangeCommand(Buffer.from(rpc.RangeRequest.encode(range).finish()));
   assert.deepEqual(
     [q.key, q.end, q.limit, q.revision, q.sort, q.countOnly, q.minModRevision],
     ["k\0\xff", "z", 5, 9, { target: "mod", descending: true }, true, 2],
   );
   const del = rpc.DeleteRangeRequest.encode(rpc.DeleteRangeRequest.create({ key, rangeEnd: Buffer.from([0]), prevKv: true })).finish();
-  assert.deepEqual(deleteOf(Buffer.from(del)), { key: "k\0\xff", end: "\0", prevKv: true });
+  assert.deepEqual(toDeleteCommand(Buffer.from(del)), { key: "k\0\xff", end: "\0", prevKv: true });
   const txn = rpc.TxnRequest.create({
     compare: [
       { key, target: 2, result: 0, targetUnion: { $case: "modRevision", value: 12 } },
@@ -48,7 +48,7 @@ test("KV requests that the generated code has written are decoded", () => {
     success: [{ request: { $case: "requestPut", value: { key, value: Buffer.from("1") } } }],
     failure: [{ request: { $case: "requestTxn", value: { success: [{ request: { $case: "requestRange", value: { key } } }] } } }],
   });
-  const t = txnOf(Buffer.from(rpc.TxnRequest.encode(txn).finish()));
+  const t = toTxnCommand(Buffer.from(rpc.TxnRequest.encode(txn).finish()));
   assert.deepEqual(t.compare, [
     { result: "equal", target: "mod", key: "k\0\xff", end: undefined, operand: 12 },
     { result: "not-equal", target: "value", key: "k\0\xff", end: "z", operand: "x" },
@@ -108,7 +108,7 @@ test("the entries of a message don't keep the rest of what was read from the con
 });
 
 test("no bytes make a decoder crash, hang or read too far", () => {
-  const decoders: ((b: Buffer) => unknown)[] = [putOf, rangeOf, deleteOf, txnOf, readBatch];
+  const decoders: ((b: Buffer) => unknown)[] = [toPutCommand, toRangeCommand, toDeleteCommand, toTxnCommand, readBatch];
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(decoders.length - 1), (bytes, i) => {
       try {
@@ -124,6 +124,6 @@ test("no bytes make a decoder crash, hang or read too far", () => {
 test("a transaction with too many operations across all nesting levels is rejected during decoding", () => {
   const inner = { request: { $case: "requestTxn" as const, value: { compare: Array(9).fill({}) } } };
   const request = encode(rpc.TxnRequest, { success: Array(10).fill(inner) });
-  assert.equal(txnOf(request, 100).success.length, 10);
-  assert.throws(() => txnOf(request, 99), /too many operations in txn request/);
+  assert.equal(toTxnCommand(request, 100).success.length, 10);
+  assert.throws(() => toTxnCommand(request, 99), /too many operations in txn request/);
 });

@@ -32,7 +32,7 @@ export type CommandKind = keyof typeof COMMANDS;
 const NAMES = new Map<number, CommandKind>(Object.entries(COMMANDS).map(([name, n]) => [n, name as CommandKind]));
 
 /** @throws Error if this version doesn't know the command */
-export function kindOf(n: number): CommandKind {
+export function toCommandKind(n: number): CommandKind {
   const kind = NAMES.get(n);
   if (!kind) throw new Error(`the log holds a command of kind ${n}, which this version does not know`);
   return kind;
@@ -60,5 +60,5 @@ export function encodeCommand(kind: CommandKind, origin: number, sequence: numbe
 
 export function decodeCommand(data: Uint8Array): Command {
   const b = data instanceof Buffer ? data : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-  return { kind: kindOf(b[0]!), origin: b.readDoubleLE(1), sequence: b.readDoubleLE(9), payload: b.subarray(COMMAND_HEADER_BYTES) };
+  return { kind: toCommandKind(b[0]!), origin: b.readDoubleLE(1), sequence: b.readDoubleLE(9), payload: b.subarray(COMMAND_HEADER_BYTES) };
 }

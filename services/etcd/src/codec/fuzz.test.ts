@@ -7,7 +7,7 @@ import { decodeSetRequest, encodeSetRequest } from "../faults/codec.ts";
 import { decodeMembers, encodeMembers } from "../node/peer-service.ts";
 import { readBatch, writeBatch } from "../peer/codec.ts";
 import { decodeCommand, encodeCommand } from "./command.ts";
-import { compactOf, deleteOf, putOf, rangeOf, txnOf } from "./kv-requests.ts";
+import { toCompactCommand, toDeleteCommand, toPutCommand, toRangeCommand, toTxnCommand } from "./kv-requests.ts";
 
 // Fuzz tests: arbitrary data from the network is either decoded or rejected, without crashes, infinite loops or huge results.
 const WIRE = { errors: ["WireError"] };
@@ -26,20 +26,20 @@ const flat = rpc.TxnRequest.create({
 const nested = rpc.TxnRequest.create({ success: [{ request: { $case: "requestTxn", value: flat } }], failure: [] });
 
 test("malformed KV requests are rejected", () => {
-  fuzz(putOf, [finished(rpc.PutRequest.encode(put))], WIRE);
-  fuzz(rangeOf, [finished(rpc.RangeRequest.encode(range))], WIRE);
-  fuzz(deleteOf, [finished(rpc.DeleteRangeRequest.encode(remove))], WIRE);
-  fuzz(compactOf, [finished(rpc.CompactionRequest.encode({ revision: 5, physical: true }))], WIRE);
-  fuzz(txnOf, [finished(rpc.TxnRequest.encode(flat)), finished(rpc.TxnRequest.encode(nested))], WIRE);
+  fuzz(toPutCommand, [finished(rpc.PutRequest.encode(put))], WIRE);
+  fuzz(toRangeCommand, [finished(rpc.RangeRequest.encode(range))], WIRE);
+  fuzz(toDeleteCommand, [finished(rpc.DeleteRangeRequest.encode(remove))], WIRE);
+  fuzz(toCompactCommand, [finished(rpc.CompactionRequest.encode({ revision: 5, physical: true }))], WIRE);
+  fuzz(toTxnCommand, [finished(rpc.TxnRequest.encode(flat)), finished(rpc.TxnRequest.encode(nested))], WIRE);
 });
 
 test("deeply nested transactions do not exhaust the stack", () => {
   let deep = Buffer.alloc(0);
   for (let i = 0; i < 20_000; i++) deep = finished(new Writer(deep.length + 32).bytes(0x22, deep));
   const txn = finished(new Writer(deep.length + 16).bytes(0x12, deep));
-  fuzz(txnOf, [], WIRE);
+  fuzz(toTxnCommand, [], WIRE);
   try {
-    txnOf(txn);
+    toTxnCommand(txn);
   } catch (error) {
     if ((error as Error).name !== "WireError") throw error;
   }

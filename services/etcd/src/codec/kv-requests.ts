@@ -154,9 +154,9 @@ function decodeCompare(r: Reader): Compare {
   return { result: RESULTS[result] ?? "equal", target: name, key, end, operand: operand! };
 }
 
-export const rangeOf = (request: Buffer) => decodeRange(new Reader(request));
-export const putOf = (request: Buffer) => decodePut(new Reader(request));
-export const deleteOf = (request: Buffer) => decodeDelete(new Reader(request));
+export const toRangeCommand = (request: Buffer) => decodeRange(new Reader(request));
+export const toPutCommand = (request: Buffer) => decodePut(new Reader(request));
+export const toDeleteCommand = (request: Buffer) => decodeDelete(new Reader(request));
 /** @param maxSize the most comparisons and operations at all levels together. Entries of the log have been checked already */
-export const txnOf = (request: Buffer, maxSize = Number.POSITIVE_INFINITY) => decodeTxn(new Reader(request), { left: maxSize }, 0);
-export const compactOf = (request: Buffer) => decodeCompact(new Reader(request));
+export const toTxnCommand = (request: Buffer, maxSize = Number.POSITIVE_INFINITY) => decodeTxn(new Reader(request), { left: maxSize }, 0);
+export const toCompactCommand = (request: Buffer) => decodeCompact(new Reader(request));

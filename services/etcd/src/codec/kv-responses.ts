@@ -29,20 +29,20 @@ export function writeKeyValue(w: Writer, v: Version, keyOnly: boolean): void {
 const NUMBERS_BYTES = 16;
 
 /** Returns about how long a KeyValue message is. */
-export const sizeOf = (v: Version, keyOnly: boolean): number => v.key.length + (keyOnly ? 0 : v.size) + NUMBERS_BYTES;
+export const estimateKeyValueSize = (v: Version, keyOnly: boolean): number => v.key.length + (keyOnly ? 0 : v.size) + NUMBERS_BYTES;
 
 export function writeRange(w: Writer, r: RangeResult, keysOnly: boolean): void {
-  for (const v of r.kvs) w.message(0x12, () => writeKeyValue(w, v, keysOnly), sizeOf(v, keysOnly));
+  for (const v of r.kvs) w.message(0x12, () => writeKeyValue(w, v, keysOnly), estimateKeyValueSize(v, keysOnly));
   w.bool(0x18, r.more).int(0x20, r.count);
 }
 
 export function writePut(w: Writer, prev: Version | undefined): void {
-  if (prev) w.message(0x12, () => writeKeyValue(w, prev, false), sizeOf(prev, false));
+  if (prev) w.message(0x12, () => writeKeyValue(w, prev, false), estimateKeyValueSize(prev, false));
 }
 
 export function writeDelete(w: Writer, deleted: number, prev: readonly Version[]): void {
   w.int(0x10, deleted);
-  for (const v of prev) w.message(0x1a, () => writeKeyValue(w, v, false), sizeOf(v, false));
+  for (const v of prev) w.message(0x1a, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
 }
 
 /** The header of each response inside a transaction contains only the revision. */
@@ -68,7 +68,7 @@ export function encodeEvent(v: Version, withPrev: boolean): Buffer {
   const w = new Writer(v.key.length + v.size + 64);
   if (isTombstone(v)) {
     w.int(0x08, 1).message(0x12, () => w.latin1(0x0a, v.key).int(0x18, v.mod));
-  } else w.message(0x12, () => writeKeyValue(w, v, false), sizeOf(v, false));
+  } else w.message(0x12, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
   const { prev } = v;
   if (withPrev && prev && !isTombstone(prev)) w.message(0x1a, () => writeKeyValue(w, prev, false));
   return w.finish();
@@ -78,7 +78,7 @@ export function encodeEvent(v: Version, withPrev: boolean): Buffer {
  * Encodes a response as a complete gRPC frame.
  * @param memory where to write it, instead of into new memory
  */
-export function framed(size: number, body: (w: Writer) => void, memory?: Buffer): Buffer {
+export function encodeResponseFrame(size: number, body: (w: Writer) => void, memory?: Buffer): Buffer {
   const w = new Writer(size + FRAME_HEADER_BYTES, FRAME_HEADER_BYTES, memory);
   body(w);
   return sealFrame(w.finish());

@@ -1,7 +1,7 @@
 import { Code, decodeMessage, encodeMessage, RpcError } from "@flotilla/rpc";
 import type { CallStatus, CallStream, Headers, Session } from "@flotilla/rpc/transport";
 import { Deframer, frame } from "@flotilla/rpc/transport";
-import { httpStatusOf } from "./http-status.ts";
+import { toHttpStatus } from "./http-status.ts";
 import { JsonSplitter } from "./json-splitter.ts";
 import type { JsonMethod } from "./messages.ts";
 
@@ -112,7 +112,7 @@ export class GatewayCall implements CallStream {
   }
 
   private sendError(code: Code, message: string): void {
-    const { code: http, text } = httpStatusOf(code);
+    const { code: http, text } = toHttpStatus(code);
     if (this.hasResponded)
       this.sink.send(`${JSON.stringify({ error: { grpc_code: code, http_code: http, message, http_status: text } })}\n`, http);
     else this.sink.send(JSON.stringify({ error: message, message, code }), http);

@@ -23,7 +23,7 @@ const HTTP_CODES: Record<Code, number> = {
   [Code.UNAUTHENTICATED]: 401,
 };
 
-export function httpStatusOf(code: Code): { code: number; text: string } {
+export function toHttpStatus(code: Code): { code: number; text: string } {
   const http = HTTP_CODES[code] ?? 500;
   return { code: http, text: STATUS_CODES[http] ?? "" };
 }

@@ -27,7 +27,7 @@ export const put = async (kv: GrpcJsClient<typeof rpc.KVService>, key: string, v
     .header!.revision;
 export const range = (kv: GrpcJsClient<typeof rpc.KVService>, overrides: Partial<rpc.RangeRequest>) =>
   callUnary(kv, kv.range as Method<rpc.RangeRequest, rpc.RangeResponse>, rpc.RangeRequest.create(overrides));
-export const keysOf = (r: rpc.RangeResponse) => r.kvs.map((kv) => kv.key.toString());
+export const getKeys = (r: rpc.RangeResponse) => r.kvs.map((kv) => kv.key.toString());
 
 /** Opens clients of one member and closes them all together. */
 export class Clients {

@@ -6,7 +6,7 @@ import * as lock from "@flotilla/rpc/etcd/lock";
 import { until } from "@flotilla/testing";
 import { EtcdClient, waitForLeader } from "../testing/client.ts";
 import { EtcdCluster } from "../testing/processes.ts";
-import { assertRejected, b, Clients, callUnary, keysOf, type Method, put, range } from "./calls.ts";
+import { assertRejected, b, Clients, callUnary, getKeys, type Method, put, range } from "./calls.ts";
 
 // These tests cover features of etcd 3.5 that etcdctl 3.4 and the package etcd3 don't use: options of ranges and watches, locks
 // and elections.
@@ -32,17 +32,17 @@ test("ranges can be filtered by revision, counted and sorted", async () => {
   for (const key of ["r/c", "r/a", "r/b"]) revisions.push(await put(kv, key, key));
   const last = await put(kv, "r/c", "again");
   const all = { key: b("r/"), rangeEnd: b("r0") };
-  assert.deepEqual(keysOf(await range(kv, { ...all, minModRevision: revisions[1] })), ["r/a", "r/b", "r/c"]);
-  assert.deepEqual(keysOf(await range(kv, { ...all, maxModRevision: revisions[1] })), ["r/a"]);
-  assert.deepEqual(keysOf(await range(kv, { ...all, maxCreateRevision: revisions[0] })), ["r/c"]);
-  assert.deepEqual(keysOf(await range(kv, { ...all, minCreateRevision: revisions[1], maxModRevision: last - 1 })), ["r/a", "r/b"]);
+  assert.deepEqual(getKeys(await range(kv, { ...all, minModRevision: revisions[1] })), ["r/a", "r/b", "r/c"]);
+  assert.deepEqual(getKeys(await range(kv, { ...all, maxModRevision: revisions[1] })), ["r/a"]);
+  assert.deepEqual(getKeys(await range(kv, { ...all, maxCreateRevision: revisions[0] })), ["r/c"]);
+  assert.deepEqual(getKeys(await range(kv, { ...all, minCreateRevision: revisions[1], maxModRevision: last - 1 })), ["r/a", "r/b"]);
   const limited = await range(kv, { ...all, minModRevision: revisions[1], limit: 1 });
-  assert.deepEqual([keysOf(limited), limited.more, limited.count], [["r/a"], true, 3]);
+  assert.deepEqual([getKeys(limited), limited.more, limited.count], [["r/a"], true, 3]);
   const counted = await range(kv, { ...all, countOnly: true, limit: 1 });
   assert.deepEqual([counted.kvs, counted.count], [[], 3]);
-  assert.deepEqual(keysOf(await range(kv, { ...all, sortTarget: 3, sortOrder: 2, keysOnly: true })), ["r/c", "r/b", "r/a"]);
+  assert.deepEqual(getKeys(await range(kv, { ...all, sortTarget: 3, sortOrder: 2, keysOnly: true })), ["r/c", "r/b", "r/a"]);
   assert.deepEqual(
-    keysOf(await range(kv, { ...all, sortTarget: 1 })),
+    getKeys(await range(kv, { ...all, sortTarget: 1 })),
     ["r/a", "r/b", "r/c"],
     "by version, ascending unless told otherwise",
   );

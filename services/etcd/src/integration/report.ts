@@ -12,7 +12,7 @@ interface FaultPeriod {
 }
 
 /** Returns a report on the runs as Markdown: the verdicts, the cost of each kind of fault, and a timeline of each run. */
-export function reportOf(outcomes: readonly HistoryOutcome[]): string {
+export function formatReport(outcomes: readonly HistoryOutcome[]): string {
   const wrong = outcomes.filter((o) => o.violations.length > 0);
   const undecided = outcomes.filter((o) => o.undecided !== undefined).length;
   const completed = sum(outcomes.map((o) => o.recorder.operations.filter((x) => x.output).length));

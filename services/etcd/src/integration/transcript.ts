@@ -20,7 +20,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@flotilla/testing";
 import { FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 import { EtcdClient, waitForLeader } from "../testing/client.ts";
 import { EtcdCluster, type Kind } from "../testing/processes.ts";
 
@@ -145,7 +145,7 @@ class Shell {
       [`${m.name.toUpperCase()}_PID`, String(m.process?.pid ?? 0)],
     ]);
     for (const [i, address] of spare.entries()) names.push([`SPARE${i}`, address]);
-    const etcd = `${process.execPath} ${programOf("etcd")}`;
+    const etcd = `${process.execPath} ${getProgram("etcd")}`;
     this.process = spawn("sh", [], {
       cwd: cluster.dir,
       env: {

@@ -1,5 +1,5 @@
 import type { Entry } from "@flotilla/raft";
-import { decodeCommand, kindOf } from "../codec/command.ts";
+import { decodeCommand, toCommandKind } from "../codec/command.ts";
 import type { PublishEntry } from "./state-machine.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { PublishEntry } from "./state-machine.ts";
 export function publishedDataIds(entries: readonly Entry[]): Map<number, string> {
   const known = new Map<number, string>();
   for (const entry of entries) {
-    if (entry.kind !== "normal" || entry.data[0] === undefined || kindOf(entry.data[0]) !== "publish") continue;
+    if (entry.kind !== "normal" || entry.data[0] === undefined || toCommandKind(entry.data[0]) !== "publish") continue;
     const { id, dataId } = JSON.parse(decodeCommand(entry.data).payload.toString()) as PublishEntry;
     if (dataId) known.set(Number(id), dataId);
   }

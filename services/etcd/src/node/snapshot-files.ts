@@ -1,7 +1,7 @@
 import type { Logger } from "@flotilla/base";
 import { isNonEmpty } from "@flotilla/base";
 import type { SlabFile } from "@flotilla/mvcc";
-import { type Disk, type DiskFile, pathOf } from "../storage/disk.ts";
+import { type Disk, type DiskFile, joinPath } from "../storage/disk.ts";
 import { SnapshotImporter } from "./snapshot.ts";
 
 /** How many snapshots are kept: the newest one, and an older one in case the newest is unreadable. */
@@ -36,12 +36,12 @@ export class SnapshotFiles {
     this.dir = dir;
     this.log = log;
     disk.mkdir(dir);
-    for (const name of disk.list(dir)) if (TEMP_NAME.test(name)) disk.remove(pathOf(dir, name));
+    for (const name of disk.list(dir)) if (TEMP_NAME.test(name)) disk.remove(joinPath(dir, name));
   }
 
   /** Starts to write a file. It takes effect with `commit`, and `abort` removes it. */
   async create(index: number, term: number): Promise<SnapshotWriter> {
-    const path = pathOf(this.dir, `${hex(term)}-${hex(index)}.snap`);
+    const path = joinPath(this.dir, `${hex(term)}-${hex(index)}.snap`);
     // This member's own snapshot and one from the leader may have the same index and be written at the same time.
     const tempPath = `${path}.${++this.tempFiles}.part`;
     return new SnapshotWriter(this.disk, await this.disk.open(tempPath, 0), tempPath, path);
@@ -67,7 +67,7 @@ export class SnapshotFiles {
   prune(): number {
     const names = this.names();
     const kept = names.slice(-KEPT);
-    for (const name of names.slice(0, -KEPT)) this.disk.remove(pathOf(this.dir, name));
+    for (const name of names.slice(0, -KEPT)) this.disk.remove(joinPath(this.dir, name));
     return isNonEmpty(kept) ? Number.parseInt(kept[0].slice(17, 33), 16) : 0;
   }
 
@@ -76,7 +76,7 @@ export class SnapshotFiles {
   }
 
   private load(name: string, minTtlSeconds: number, values?: SlabFile): SnapshotImporter | CorruptSnapshotError {
-    const path = pathOf(this.dir, name);
+    const path = joinPath(this.dir, name);
     try {
       const data = this.disk.read(path);
       const importer = new SnapshotImporter(minTtlSeconds, values);

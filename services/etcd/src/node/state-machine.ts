@@ -21,7 +21,7 @@ import { readSigned } from "../auth/signed.ts";
 import { AuthStore } from "../auth/store.ts";
 import { ANONYMOUS, type AuthInfo } from "../auth/types.ts";
 import type { Command, CommandKind } from "../codec/command.ts";
-import { compactOf, deleteOf, putOf, txnOf } from "../codec/kv-requests.ts";
+import { toCompactCommand, toDeleteCommand, toPutCommand, toTxnCommand } from "../codec/kv-requests.ts";
 import { rpcError } from "../errors.ts";
 import type { Member } from "../members.ts";
 
@@ -131,27 +131,27 @@ export class StateMachine {
     const authorizer = this.auth.enabled ? new Authorizer(this.auth, this.lessor, authInfo) : undefined;
     switch (kind) {
       case "put": {
-        const op = (decoded as PutOp) ?? putOf(payload);
+        const op = (decoded as PutOp) ?? toPutCommand(payload);
         authorizer?.put(op);
         this.counts.puts++;
         this.checkNoSpace();
         return { kind, ...put(this, op) };
       }
       case "delete": {
-        const op = (decoded as DeleteOp) ?? deleteOf(payload);
+        const op = (decoded as DeleteOp) ?? toDeleteCommand(payload);
         authorizer?.delete(op);
         this.counts.deletes++;
         return { kind, ...deleteRange(this, op) };
       }
       case "txn": {
-        const op = (decoded as TxnOp) ?? txnOf(payload);
+        const op = (decoded as TxnOp) ?? toTxnCommand(payload);
         authorizer?.txn(op);
         this.counts.txns++;
         if (this.hasNoSpace && writesValues(op)) throw rpcError("noSpace");
         return { kind, txn: txn(this, op) };
       }
       case "compact":
-        this.store.compact(compactOf(payload).revision);
+        this.store.compact(toCompactCommand(payload).revision);
         return { kind: "done" };
       case "lease-grant": {
         this.checkNoSpace();

@@ -29,7 +29,7 @@ const MESSAGE_BYTES = 64;
 const ENTRY_BYTES = 32;
 
 /** Estimates the encoded size of a batch in bytes, erring on the high side. */
-export function sizeOf(messages: readonly Message[]): number {
+export function estimateBatchSize(messages: readonly Message[]): number {
   let bytes = MESSAGE_BYTES;
   for (const m of messages) {
     bytes += MESSAGE_BYTES;

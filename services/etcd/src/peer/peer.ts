@@ -7,7 +7,7 @@ import { FRAME_HEADER_BYTES, sealFrame, Writer } from "@flotilla/rpc/transport";
 import { isMemberRemovedError } from "../errors.ts";
 import { Traffic } from "../metrics/traffic.ts";
 import { BufferPool } from "./buffer-pool.ts";
-import { sizeOf, writeBatch } from "./codec.ts";
+import { estimateBatchSize, writeBatch } from "./codec.ts";
 
 /** If more than this is queued for one member, new messages are dropped until it has caught up. Raft retransmits what matters. */
 const MAX_QUEUED_BYTES = 64 << 20;
@@ -86,7 +86,7 @@ export class Peer {
       this.traffic.failures++;
       return false;
     }
-    const memory = this.memory.take(sizeOf(messages) + FRAME_HEADER_BYTES);
+    const memory = this.memory.take(estimateBatchSize(messages) + FRAME_HEADER_BYTES);
     const w = new Writer(0, FRAME_HEADER_BYTES, memory);
     writeBatch(w, messages);
     const framed = sealFrame(w.finish());

@@ -42,7 +42,7 @@ const TOMBSTONE = 0x74;
  * Returns the state machine's current state as the buckets of etcd's bbolt backend.
  * @param versions the store's versions, sorted by revision
  */
-export function bucketsOf(stateMachine: StateMachine, versions: readonly Version[]): Bucket[] {
+export function buildBuckets(stateMachine: StateMachine, versions: readonly Version[]): Bucket[] {
   const { lessor, members, alarms, auth, store } = stateMachine;
   const { users, roles } = auth.export();
   const lists: [string, [Buffer, Buffer][]][] = [

@@ -3,7 +3,7 @@ import type { Logger } from "@flotilla/base";
 import { FlagError, type FlagSpecs, HelpRequestedError, helpText, parseFlags } from "@flotilla/process/flags.ts";
 import { bootstrapCluster } from "../bootstrap.ts";
 import { bootstrapMembers, parseInitialCluster, sameUrls } from "../members.ts";
-import { type Disk, pathOf } from "../storage/disk.ts";
+import { type Disk, joinPath } from "../storage/disk.ts";
 import { databaseIn } from "./file.ts";
 import { importDatabase } from "./import.ts";
 import { importKeyLines } from "./key-lines.ts";
@@ -126,7 +126,7 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
     disk,
     log,
     onFailure,
-    dir: pathOf(dataDir, "member"),
+    dir: joinPath(dataDir, "member"),
     walDir: f["wal-dir"],
   });
   await wal.close();

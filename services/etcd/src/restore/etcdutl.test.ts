@@ -7,7 +7,7 @@ import { silentLogger } from "@flotilla/base";
 import { put } from "@flotilla/mvcc";
 import { StateMachine } from "../node/state-machine.ts";
 import { memoryDisk } from "../testing/memory-disk.ts";
-import { bucketsOf, versionsByRevision } from "./backend.ts";
+import { buildBuckets, versionsByRevision } from "./backend.ts";
 import { writeBolt } from "./bolt/writer.ts";
 import { runEtcdutl } from "./etcdutl.ts";
 
@@ -18,7 +18,7 @@ function snapshot(t: TestContext): string {
   const state = new StateMachine(1);
   put(state, { key: "a", value: "1", lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
   const file = join(dir, "backup.db");
-  writeFileSync(file, Buffer.concat([...writeBolt(bucketsOf(state, versionsByRevision(state.store)))]));
+  writeFileSync(file, Buffer.concat([...writeBolt(buildBuckets(state, versionsByRevision(state.store)))]));
   return file;
 }
 

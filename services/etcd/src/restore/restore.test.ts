@@ -4,7 +4,7 @@ import { seededRandom } from "@flotilla/base";
 import { deleteRange, hashKv, put, range } from "@flotilla/mvcc";
 import fc from "fast-check";
 import { StateMachine } from "../node/state-machine.ts";
-import { bucketsOf, readRevisionKey, revisionKey, versionsByRevision } from "./backend.ts";
+import { buildBuckets, readRevisionKey, revisionKey, versionsByRevision } from "./backend.ts";
 import { BoltReader } from "./bolt/reader.ts";
 import { type Bucket, boltSize, writeBolt } from "./bolt/writer.ts";
 import { importDatabase } from "./import.ts";
@@ -104,7 +104,7 @@ function withHistory(seed: number): StateMachine {
 test("a store is the same after it was exported as a database and imported: keys, history, leases and users", () => {
   for (let seed = 1; seed <= 20; seed++) {
     const m = withHistory(seed);
-    const copy = importDatabase(Buffer.concat([...writeBolt(bucketsOf(m, versionsByRevision(m.store)))]), 1);
+    const copy = importDatabase(Buffer.concat([...writeBolt(buildBuckets(m, versionsByRevision(m.store)))]), 1);
     assert.deepEqual([copy.store.revision, copy.store.compacted], [m.store.revision, m.store.compacted]);
     assert.equal(hashKv(copy.store, 0), hashKv(m.store, 0), `seed ${seed}`);
     const all = {

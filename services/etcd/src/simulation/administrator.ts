@@ -1,6 +1,6 @@
 import * as rpc from "@flotilla/rpc/etcd";
 import { callOnce } from "@flotilla/rpc/transport";
-import { type SimMember, urlOf } from "../virtual/member.ts";
+import { getUrl, type SimMember } from "../virtual/member.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";
 
@@ -75,7 +75,7 @@ export class Administrator {
     const response = await this.send(
       via,
       "Cluster/MemberAdd",
-      rpc.MemberAddRequest.encode({ peerURLs: [urlOf(name)], isLearner }).finish(),
+      rpc.MemberAddRequest.encode({ peerURLs: [getUrl(name)], isLearner }).finish(),
     );
     // Without a response, the member may still have been added. Its node starts anyway, because the cluster might need it.
     this.deps.join(name).start();

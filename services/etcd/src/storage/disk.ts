@@ -43,4 +43,4 @@ export function walFailure(error: Error, dataDir: string): string {
   return `${what}: no space left on the disk of ${dataDir}. Nothing that was acknowledged is lost: free some space and restart the member`;
 }
 
-export const pathOf = (...parts: string[]) => join(...parts);
+export const joinPath = (...parts: string[]) => join(...parts);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { damaged, fuzz } from "@flotilla/testing/fuzz.ts";
+import { fuzz, generateDamagedBytes } from "@flotilla/testing/fuzz.ts";
 import fc from "fast-check";
 import { exportSnapshot, SnapshotImporter } from "../node/snapshot.ts";
 import { SnapshotFiles } from "../node/snapshot-files.ts";
@@ -70,7 +70,7 @@ test("a corrupt WAL is rejected with a clear error or read partially, but never 
   const file = fc.integer({ min: 0, max: names.length - 1 });
   await fc.assert(
     fc.asyncProperty(
-      file.chain((i) => fc.record({ i: fc.constant(i), bytes: damaged([files.get(names[i]!)!]) })),
+      file.chain((i) => fc.record({ i: fc.constant(i), bytes: generateDamagedBytes([files.get(names[i]!)!]) })),
       async ({ i, bytes }) => {
         const got = await read(new Map(files).set(names[i]!, bytes));
         if (typeof got === "string") assert.equal(got, "CorruptLogError");
@@ -146,7 +146,7 @@ test("a corrupt snapshot file is not loaded", async () => {
   const complete = Buffer.concat(snapshotChunks());
   const name = `/snap/${"2".padStart(16, "0")}-${"9".padStart(16, "0")}.snap`;
   fc.assert(
-    fc.property(damaged([complete]), (bytes) => {
+    fc.property(generateDamagedBytes([complete]), (bytes) => {
       const files = new SnapshotFiles(memoryDisk(new Map([[name, bytes]])), "/snap", silentLogger);
       try {
         const newest = files.newest(2);

@@ -1,13 +1,13 @@
 import type { Entry, HardState } from "@flotilla/raft";
-import { pathOf } from "./disk.ts";
+import { joinPath } from "./disk.ts";
 import { type DiskRecord, hasSyncedRecordAfter, readRecord } from "./record.ts";
 import {
   createSegment,
   decodeEntry,
   decodeHardState,
-  firstIndexOf,
   isSegmentName,
-  sequenceOf,
+  parseFirstIndex,
+  parseSequence,
   WAL,
   Wal,
   type WalMeta,
@@ -50,23 +50,23 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   const { disk, dir } = options;
   const all = disk.list(dir).filter(isSegmentName);
   if (all.length === 0) return undefined;
-  const read = (name: string) => disk.readInBackground?.(pathOf(dir, name)) ?? disk.read(pathOf(dir, name));
+  const read = (name: string) => disk.readInBackground?.(joinPath(dir, name)) ?? disk.read(joinPath(dir, name));
   const readFrom = async (first: number) => {
     const segments = await Promise.all(all.slice(first).map(read));
     const state: ReplayState = { entries: [], last: after };
     let goodBytes = 0;
     for (const [i, name] of all.entries()) {
       if (i < first) continue;
-      if (i > first && sequenceOf(name) !== sequenceOf(all[i - 1]!) + 1)
+      if (i > first && parseSequence(name) !== parseSequence(all[i - 1]!) + 1)
         throw new CorruptLogError(name, 0, "the segment before is missing");
-      goodBytes = readSegment(segments[i - first]!, pathOf(dir, name), i === all.length - 1, after, state);
+      goodBytes = readSegment(segments[i - first]!, joinPath(dir, name), i === all.length - 1, after, state);
     }
     return { state, goodBytes };
   };
   // Skips the segments that contain only entries up to the snapshot.
   const first = Math.max(
     0,
-    all.findLastIndex((name) => firstIndexOf(name) <= after + 1),
+    all.findLastIndex((name) => parseFirstIndex(name) <= after + 1),
   );
   let found = await readFrom(first);
   // The last segment may have been torn during its creation. The metadata and the hard state are then in the previous one.
@@ -76,18 +76,18 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   if (!state.meta) {
     // The very first segment is torn, because the process crashed while creating it. So nothing in it was ever acknowledged.
     if (all.length > 1) throw new CorruptLogError(lastName, 0, "no metadata");
-    disk.remove(pathOf(dir, lastName));
+    disk.remove(joinPath(dir, lastName));
     return undefined;
   }
   const { meta, hardState, entries, last } = state;
   const lost = (hardState?.commit ?? 0) > Math.max(after, last);
   if (lost)
-    throw new CorruptLogError(pathOf(dir, lastName), goodBytes, `the log ends at entry ${last}, before the commit ${hardState?.commit},`);
+    throw new CorruptLogError(joinPath(dir, lastName), goodBytes, `the log ends at entry ${last}, before the commit ${hardState?.commit},`);
   // If the last segment is torn at its very start, it is recreated with the records that every segment begins with.
   const file =
-    goodBytes === 0 ? await createSegment(disk, dir, lastName, meta, hardState) : await disk.open(pathOf(dir, lastName), goodBytes);
+    goodBytes === 0 ? await createSegment(disk, dir, lastName, meta, hardState) : await disk.open(joinPath(dir, lastName), goodBytes);
   await file.sync();
-  const at = { sequence: sequenceOf(lastName), sizeBytes: goodBytes, last, hardState };
+  const at = { sequence: parseSequence(lastName), sizeBytes: goodBytes, last, hardState };
   return { wal: new Wal({ ...options, meta }, file, at), contents: { meta, hardState, entries } };
 }
 

@@ -11,7 +11,7 @@ import { faultyDisk } from "../faults/disk.ts";
 import { type DiskFaults, Faults, HEALTHY } from "../faults/state.ts";
 import { memoryDisk } from "../testing/memory-disk.ts";
 import { nodeDisk } from "./node-disk.ts";
-import { createWal, firstIndexOf, type Wal, type WalBatch } from "./wal.ts";
+import { createWal, parseFirstIndex, type Wal, type WalBatch } from "./wal.ts";
 import { CorruptLogError, openWal } from "./wal-reader.ts";
 
 const root = mkdtempSync(join(tmpdir(), "wal-test-"));
@@ -249,7 +249,7 @@ test("a member recovers its vote if a snapshot covers everything before a segmen
   const names = readdirSync(options.dir).sort();
   const last = lastFile(options.dir);
   const bytes = readFileSync(last);
-  const snapshot = firstIndexOf(names.at(-1)!) - 1;
+  const snapshot = parseFirstIndex(names.at(-1)!) - 1;
   for (const length of [0, 10, 60, 100]) {
     writeFileSync(last, bytes.subarray(0, length));
     const { wal, contents } = (await openWal(options, snapshot))!;

@@ -1,6 +1,6 @@
 import { assert } from "@flotilla/base";
 import type { Entry, HardState } from "@flotilla/raft";
-import { type Disk, type DiskFile, pathOf } from "./disk.ts";
+import { type Disk, type DiskFile, joinPath } from "./disk.ts";
 import { encodeRecord, markSyncedBefore } from "./record.ts";
 import { RecordBuffer } from "./record-buffer.ts";
 
@@ -121,9 +121,9 @@ export class Wal {
   /** Removes the segments that contain only entries up to `index`. */
   purge(index: number): void {
     // A segment that is just being created may be lost in a power failure. The one before it must stay until that is over.
-    const segments = this.disk.list(this.dir).filter((name) => isSegmentName(name) && sequenceOf(name) <= this.sequence);
+    const segments = this.disk.list(this.dir).filter((name) => isSegmentName(name) && parseSequence(name) <= this.sequence);
     for (let i = 0; i + 1 < segments.length; i++) {
-      if (firstIndexOf(segments[i + 1]!) <= index + 1) this.disk.remove(pathOf(this.dir, segments[i]!));
+      if (parseFirstIndex(segments[i + 1]!) <= index + 1) this.disk.remove(joinPath(this.dir, segments[i]!));
     }
   }
 
@@ -215,7 +215,7 @@ export async function createSegment(
   meta: WalMeta,
   hardState: HardState | undefined,
 ): Promise<DiskFile> {
-  const file = await disk.open(pathOf(dir, name), 0);
+  const file = await disk.open(joinPath(dir, name), 0);
   await file.append(encodeRecord(WAL.meta, Buffer.from(JSON.stringify(meta))));
   if (hardState) await file.append(encodeRecord(WAL.hardState, encodeHardState(hardState)));
   await file.sync();
@@ -225,8 +225,8 @@ export async function createSegment(
 export const segmentName = (sequence: number, firstIndex: number) => `${hex(sequence)}-${hex(firstIndex)}.wal`;
 /** Distinguishes our segments from foreign files, which may share a `--wal-dir` and must never be removed. */
 export const isSegmentName = (name: string) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name);
-export const firstIndexOf = (name: string) => Number.parseInt(name.slice(17, 33), 16);
-export const sequenceOf = (name: string) => Number.parseInt(name.slice(0, 16), 16);
+export const parseFirstIndex = (name: string) => Number.parseInt(name.slice(17, 33), 16);
+export const parseSequence = (name: string) => Number.parseInt(name.slice(0, 16), 16);
 const hex = (n: number) => n.toString(16).padStart(16, "0");
 
 function addEntry(records: RecordBuffer, { index, term, kind, data }: Entry): void {

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { freePorts } from "@flotilla/testing";
-import { programOf } from "@flotilla/testing/programs.ts";
+import { getProgram } from "@flotilla/testing/programs.ts";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../../..");
 
@@ -122,6 +122,6 @@ const ENVIRONMENT = {
  */
 function flotillaCommand(bundled: boolean): string[] {
   const bundle = join(root, "dist/etcd.mjs");
-  if (!bundled || !existsSync(bundle)) return [process.execPath, programOf("etcd")];
+  if (!bundled || !existsSync(bundle)) return [process.execPath, getProgram("etcd")];
   return [process.execPath, "--min-semi-space-size=1", "--max-semi-space-size=4", "--v8-pool-size=1", bundle];
 }

@@ -3,7 +3,7 @@ import { defaultFlags } from "@flotilla/process/flags.ts";
 import type { RawNode, Rules } from "@flotilla/raft";
 import type { Dial } from "@flotilla/rpc";
 import { prepareStart } from "../bootstrap.ts";
-import { configOf } from "../config.ts";
+import { buildEtcdConfig } from "../config.ts";
 import { createMember, type Member, minLeaseTtlSeconds } from "../member.ts";
 import { type EtcdConfig, FLAGS } from "../options.ts";
 import { type Enter, runInline, SimConnection } from "./connection.ts";
@@ -77,7 +77,7 @@ export class SimMember {
     this.options = options;
     this.name = options.name;
     this.limits = options.limits ?? SMALL;
-    this.url = urlOf(options.name);
+    this.url = getUrl(options.name);
     this.disk = new SimDisk(simulator, (what) => options.onViolation(`${options.name}: ${what}`));
     this.log = this.logger();
     this.config = this.configure();
@@ -266,7 +266,7 @@ export class SimMember {
 
   private configure(): EtcdConfig {
     const { initialCluster, state, leaseReads = false, fastFailover = false } = this.options;
-    return configOf({
+    return buildEtcdConfig({
       ...defaultFlags(FLAGS),
       name: this.name,
       "data-dir": `/${this.name}`,
@@ -309,4 +309,4 @@ export class SimMember {
   }
 }
 
-export const urlOf = (name: string) => `http://${name}:2380`;
+export const getUrl = (name: string) => `http://${name}:2380`;

@@ -4,7 +4,7 @@ import { HostTable } from "../routing/hosts.ts";
 import type { Route } from "../routing/route.ts";
 import { sortRoutes } from "../routing/routes.ts";
 import type { Certificate, Entry, Listener } from "../routing/table.ts";
-import { certificateOf, type Sources } from "../sources.ts";
+import { getCertificate, type Sources } from "../sources.ts";
 import { attach, routeKinds } from "./attach.ts";
 import { isGranted, resolveBackend, type Unresolved } from "./references.ts";
 import { compileRules } from "./rules.ts";
@@ -135,7 +135,7 @@ function validateListener(listener: GatewayListener, gateway: Stored<Gateway>, i
       setUnresolved("RefNotPermitted", `no ReferenceGrant in namespace "${namespace}" allows the use of secret "${name}"`);
     } else {
       const secret = input.sources.secret(key);
-      const found = secret ? certificateOf(secret, input.checkCertificate) : "it does not exist";
+      const found = secret ? getCertificate(secret, input.checkCertificate) : "it does not exist";
       if (typeof found === "string") setUnresolved("InvalidCertificateRef", `secret "${key}": ${found}`);
       else state.certificates.push(found);
     }

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { redirectTarget, rewritePath } from "../routing/change.ts";
-import { hostOf } from "../routing/hosts.ts";
+import { parseHostHeader } from "../routing/hosts.ts";
 import { routedPath } from "../routing/path.ts";
-import { type Entry, routeOf } from "../routing/table.ts";
+import { type Entry, matchRequest } from "../routing/table.ts";
 import { compile, gateway, headers, only, path, query, route, to } from "../testing/gateways.ts";
 import type { GatewayInput } from "./compile.ts";
 import type { GrpcRoute } from "./types.ts";
@@ -18,7 +18,7 @@ function routeRequest(entries: readonly Entry[], text: string): string | number 
   const [target = "/", search = ""] = url.slice(slash).split("?");
   const header = (name: string) => sent.find((one) => one.toLowerCase().startsWith(`${name}=`))?.slice(name.length + 1);
   const attributes = { method: isMethod ? first : "GET", path: routedPath(target)!, query: search, header };
-  const found = routeOf(entries[0]!, hostOf(url.slice(0, slash)), attributes);
+  const found = matchRequest(entries[0]!, parseHostHeader(url.slice(0, slash)), attributes);
   return found ? found.rule.backends[0]!.target!.service.split("/")[1]! : 404;
 }
 
@@ -236,7 +236,7 @@ test("HTTPRouteRewritePath", () => {
   const rewrite = (prefix: string, type: string, value: string, requested: string) => {
     const rules = [{ ...to("v1", path(prefix)), filters: [{ type: "URLRewrite", urlRewrite: { path: modifier(type, value) } }] }];
     const { entries } = compile({ httpRoutes: [route(rules)] });
-    const found = routeOf(entries[0]!, "", { method: "GET", path: requested, query: "", header: () => undefined })!;
+    const found = matchRequest(entries[0]!, "", { method: "GET", path: requested, query: "", header: () => undefined })!;
     return rewritePath(found.rule.rewrite, { ...url, path: requested }, requested, found.match);
   };
   assert.equal(rewrite("/prefix/one", "ReplacePrefixMatch", "/one", "/prefix/one/two"), "/one/two");
@@ -249,7 +249,7 @@ test("HTTPRouteRedirectPath and HTTPRouteRedirectPortAndScheme", () => {
   const redirect = (requestRedirect: object, port = 80) => {
     const rules = [{ matches: [path("/old")], filters: [{ type: "RequestRedirect", requestRedirect }] }];
     const { entries } = compile({ gateways: [gateway("gateway", [{ port }])], httpRoutes: [route(rules)] });
-    const found = routeOf(entries[0]!, "", { method: "GET", path: "/old/lemon", query: "", header: () => undefined })!;
+    const found = matchRequest(entries[0]!, "", { method: "GET", path: "/old/lemon", query: "", header: () => undefined })!;
     return `${found.rule.redirect!.code} ${redirectTarget(found.rule.redirect!, { ...url, port, path: "/old/lemon" }, found.match)}`;
   };
   assert.equal(redirect({ path: modifier("ReplacePrefixMatch", "/new") }), "302 http://h/new/lemon");

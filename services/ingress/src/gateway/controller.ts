@@ -17,7 +17,7 @@ import { publishedAddresses } from "../published.ts";
 import type { Certificate, Entry } from "../routing/table.ts";
 import type { Sources } from "../sources.ts";
 import { type CompiledGateways, compileGateways } from "./compile.ts";
-import { GATEWAY_ANNOTATION, planService, podPortOf, serviceName } from "./service.ts";
+import { GATEWAY_ANNOTATION, getPodPort, planService, serviceName } from "./service.ts";
 import { gatewayStatus, mergeConditions, routeStatus } from "./status.ts";
 import { type AnyRoute, type Gateway, GatewayClasses, Gateways, GROUP, GrpcRoutes, HttpRoutes, ReferenceGrants } from "./types.ts";
 
@@ -81,7 +81,7 @@ export class GatewayController {
       grants: all(ReferenceGrants),
       sources,
       labelsOf: (namespace) => informers.informer(Namespaces).lister.get(namespace)?.metadata.labels ?? {},
-      podPort: (gateway, port) => podPortOf(this.serviceOf(gateway), port),
+      podPort: (gateway, port) => getPodPort(this.serviceOf(gateway), port),
       checkCertificate,
     });
     for (const gateway of this.compiled.gateways.keys()) this.statuses.queue.add(`Gateway ${keyOf(gateway)}`);

@@ -1,5 +1,5 @@
 import type { Target } from "../routing/route.ts";
-import { type Sources, targetOf } from "../sources.ts";
+import { resolveTarget, type Sources } from "../sources.ts";
 import { GROUP, type Reference, type ReferenceGrant } from "./types.ts";
 
 /** Why a reference can't be resolved, with its Gateway API condition reason. */
@@ -38,6 +38,6 @@ export function resolveBackend(
   if (!isGranted(grants, from, { kind, name, namespace })) {
     return { reason: "RefNotPermitted", message: `no ReferenceGrant in namespace "${namespace}" allows the use of service "${name}"` };
   }
-  const found = targetOf(sources, `${namespace}/${name}`, { number: port }, from.kind === "GRPCRoute" ? "h2c" : undefined);
+  const found = resolveTarget(sources, `${namespace}/${name}`, { number: port }, from.kind === "GRPCRoute" ? "h2c" : undefined);
   return typeof found === "string" ? { reason: "BackendNotFound", message: found } : found;
 }

@@ -17,7 +17,7 @@ export function serviceName({ metadata }: Gateway): string {
 }
 
 /** Returns the container port for a Gateway port, which is its Service's targetPort. */
-export function podPortOf(service: Service | undefined, port: number): number | undefined {
+export function getPodPort(service: Service | undefined, port: number): number | undefined {
   const found = service?.spec?.ports?.find((one) => one.port === port)?.targetPort;
   return typeof found === "number" ? found : undefined;
 }

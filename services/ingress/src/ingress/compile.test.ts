@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Ingress, Service } from "@flotilla/api";
-import { hostOf } from "../routing/hosts.ts";
+import { parseHostHeader } from "../routing/hosts.ts";
 import { routedPath } from "../routing/path.ts";
-import { routeOf } from "../routing/table.ts";
+import { matchRequest } from "../routing/table.ts";
 import { compileIngresses } from "./compile.ts";
 
 /** Creates an Ingress. `paths` maps "Prefix host/path" to a Service name. */
@@ -38,7 +38,7 @@ function resolveRoutes(ingresses: Ingress[], requests: readonly string[]): Recor
     requests.map((request) => {
       const slash = request.indexOf("/");
       const routeRequest = { method: "GET", path: routedPath(request.slice(slash)) ?? "", query: "", header: () => undefined };
-      const found = routeOf(entry!, hostOf(request.slice(0, slash)), routeRequest);
+      const found = matchRequest(entry!, parseHostHeader(request.slice(0, slash)), routeRequest);
       return [request, found?.rule.backends[0]?.target?.service.slice("default/".length)];
     }),
   );
@@ -112,7 +112,7 @@ test("from-to-www-redirect redirects to the Ingress's host, unless another Ingre
   ];
   const [entry] = compile(...all).entries;
   const redirect = (host: string) =>
-    routeOf(entry!, host, { method: "GET", path: "/x", query: "", header: () => undefined })?.rule.redirect?.host;
+    matchRequest(entry!, host, { method: "GET", path: "/x", query: "", header: () => undefined })?.rule.redirect?.host;
   assert.deepEqual(["www.foo.com", "foo.com", "bar.com", "www.bar.com"].map(redirect), ["foo.com", undefined, "www.bar.com", undefined]);
   check(all, { "www.baz.com/": "d", "baz.com/": "c" });
 });
@@ -124,7 +124,7 @@ test("TLS hosts redirect to HTTPS, except for ACME challenges", () => {
     ingress("acme", { "Exact foo.com/.well-known/acme-challenge/x": "solver" }),
   );
   const httpsOnly = (host: string, path: string) =>
-    routeOf(entries[0]!, host, { method: "GET", path, query: "", header: () => undefined })!.rule.httpsOnly;
+    matchRequest(entries[0]!, host, { method: "GET", path, query: "", header: () => undefined })!.rule.httpsOnly;
   assert.deepEqual(
     [httpsOnly("foo.com", "/"), httpsOnly("bar.com", "/"), httpsOnly("foo.com", "/.well-known/acme-challenge/x")],
     [true, false, false],

@@ -5,10 +5,10 @@ import { Pattern } from "../routing/pattern.ts";
 import type { Backend, BasicAuth, PathMatch, Route, Rule } from "../routing/route.ts";
 import { sortRoutes } from "../routing/routes.ts";
 import type { Certificate, Entry } from "../routing/table.ts";
-import { certificateOf, decodeSecret, type Sources, targetOf } from "../sources.ts";
+import { decodeSecret, getCertificate, resolveTarget, type Sources } from "../sources.ts";
 import { readAnnotations } from "./annotations.ts";
-import { defaultBackendOf, type IngressBackend } from "./default-backend.ts";
-import { affinityOf, rateLimitsOf, type Settings } from "./settings.ts";
+import { type IngressBackend, parseDefaultBackend } from "./default-backend.ts";
+import { parseAffinity, parseRateLimits, type Settings } from "./settings.ts";
 
 export interface PortNumbers {
   http: number;
@@ -117,7 +117,7 @@ function compileCertificates(input: CompileInput, ingresses: readonly Ingress[],
       if (secretName) {
         const key = `${ingress.metadata.namespace}/${secretName}`;
         const secret = input.sources.secret(key);
-        const found = secret ? certificateOf(secret, input.checkCertificate) : "it does not exist";
+        const found = secret ? getCertificate(secret, input.checkCertificate) : "it does not exist";
         if (typeof found === "string") warn(ingress)(`secret "${key}" for TLS: ${found}; a self-signed certificate is used instead`);
         else certificate = found;
       }
@@ -175,14 +175,14 @@ class RuleBuilder {
       allow: settings.allow,
       deny: settings.deny,
       connections: settings.rate.open ? { max: settings.rate.open, exempt: settings.rate.exempt } : undefined,
-      rates: rateLimitsOf(settings),
+      rates: parseRateLimits(settings),
       cors: enabled ? cors : undefined,
       basicAuth,
       externalAuth: settings.externalAuth,
       redirect: settings.redirect,
       requestHeaders: forwardedPrefix ? { set: [["X-Forwarded-Prefix", forwardedPrefix]] } : undefined,
       rewrite: { host: upstreamHost, path: rewriteTarget === undefined ? undefined : { kind: "template", value: rewriteTarget } },
-      affinity: affinityOf(settings),
+      affinity: parseAffinity(settings),
       bandwidth: settings.bandwidth.perSecondBytes > 0 ? settings.bandwidth : undefined,
       noTargetCode: 503,
       limits: settings.limits,
@@ -190,7 +190,7 @@ class RuleBuilder {
   }
 
   build(backend: IngressBackend, httpsOnly: boolean): Rule {
-    const defaultBackend = defaultBackendOf(this.ingress, this.settings, backend, this.sources, this.warn);
+    const defaultBackend = parseDefaultBackend(this.ingress, this.settings, backend, this.sources, this.warn);
     return { ...this.common, httpsOnly, defaultBackend, backends: [this.backend(backend)] };
   }
 
@@ -209,7 +209,7 @@ class RuleBuilder {
 
   backend({ service, resource }: IngressBackend): Backend {
     const found = service
-      ? targetOf(this.sources, `${this.ingress.metadata.namespace}/${service.name}`, service.port, this.protocol())
+      ? resolveTarget(this.sources, `${this.ingress.metadata.namespace}/${service.name}`, service.port, this.protocol())
       : `backends of the kind ${resource?.kind} are not supported`;
     if (typeof found === "string") this.warn(found);
     return { weight: 1, target: typeof found === "string" ? undefined : found };

@@ -1,6 +1,6 @@
 import type { Ingress } from "@flotilla/api";
 import type { DefaultBackend } from "../routing/route.ts";
-import { type Sources, targetOf } from "../sources.ts";
+import { resolveTarget, type Sources } from "../sources.ts";
 import type { Settings } from "./settings.ts";
 
 export type IngressBackend = NonNullable<NonNullable<Ingress["spec"]>["defaultBackend"]>;
@@ -9,7 +9,7 @@ export type IngressBackend = NonNullable<NonNullable<Ingress["spec"]>["defaultBa
  * Returns the backend configured by the `default-backend` and `custom-http-errors` annotations.
  * @param intended the backend that it substitutes for
  */
-export function defaultBackendOf(
+export function parseDefaultBackend(
   { metadata }: Ingress,
   { defaultBackend: name, errorCodes: codes }: Settings,
   intended: IngressBackend,
@@ -27,7 +27,7 @@ export function defaultBackendOf(
   if (name === undefined) return { target: undefined, codes, headers: originHeaders };
   const key = `${metadata.namespace}/${name}`;
   const [first] = sources.service(key)?.spec?.ports ?? [];
-  const target = targetOf(sources, key, { number: first?.port }, undefined);
+  const target = resolveTarget(sources, key, { number: first?.port }, undefined);
   if (typeof target === "string") warn(`default backend: ${target}`);
   return { target: typeof target === "string" ? undefined : target, codes, headers: originHeaders };
 }

@@ -59,7 +59,7 @@ export const defaultSettings = (): Settings => ({
   logged: true,
 });
 
-export function affinityOf({ affinity, cookie }: Settings): Affinity | undefined {
+export function parseAffinity({ affinity, cookie }: Settings): Affinity | undefined {
   if (!affinity) return undefined;
   const { name, path, expires, maxAge, domain, sameSite, secure } = cookie;
   const parts = [
@@ -73,7 +73,7 @@ export function affinityOf({ affinity, cookie }: Settings): Affinity | undefined
 }
 
 /** As in ingress-nginx, a burst may have several times as many requests as the limit. */
-export function rateLimitsOf({ rate: { second, minute, burst, exempt } }: Settings): RateLimit[] | undefined {
+export function parseRateLimits({ rate: { second, minute, burst, exempt } }: Settings): RateLimit[] | undefined {
   const limits = [
     ...(second ? [{ perSecond: second, burst: second * burst, exempt }] : []),
     ...(minute ? [{ perSecond: minute / 60, burst: minute * burst, exempt }] : []),

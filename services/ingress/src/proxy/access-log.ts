@@ -1,5 +1,5 @@
 import type { Call } from "./call.ts";
-import { headerOf } from "./call.ts";
+import { getHeader } from "./call.ts";
 
 /** The result of a request, for the access log. */
 export interface Outcome {
@@ -30,10 +30,10 @@ export function logLine(call: Call, outcome: Outcome): string {
   const { request } = call;
   const { pod } = outcome;
   const requestLine = safe(`${request.method} ${call.url.path}${call.url.search} HTTP/${request.httpVersion}`);
-  const field = (name: string) => safe(headerOf(request, name) ?? "-");
+  const field = (name: string) => safe(getHeader(request, name) ?? "-");
   return [
     `${call.client} - ${safe(call.user ?? "-")} [${logTime(outcome.nowMs)}] "${requestLine}" ${outcome.code} ${outcome.sentBytes}`,
-    `"${field("referer")}" "${field("user-agent")}" ${headerOf(request, "content-length") ?? 0} ${seconds(outcome.tookMs)}`,
+    `"${field("referer")}" "${field("user-agent")}" ${getHeader(request, "content-length") ?? 0} ${seconds(outcome.tookMs)}`,
     `[${pod ? `${pod.service.replace("/", "-")}-${pod.port}` : ""}] []`,
     pod ? `${pod.address} ${outcome.sentBytes} ${seconds(pod.tookMs)} ${pod.code}` : "- - - -",
     call.id,

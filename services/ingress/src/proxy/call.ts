@@ -40,12 +40,12 @@ export const redirectResponse = (call: Call, redirect: Redirect): LocalResponse 
   headers: ["Location", redirectTarget(redirect, call.url, call.match)],
 });
 
-export function headerOf({ headers }: Request, name: string): string | undefined {
+export function getHeader({ headers }: Request, name: string): string | undefined {
   const value = headers[name];
   return Array.isArray(value) ? value.join(", ") : value;
 }
 
-export function cookieOf(request: Request, name: string): string | undefined {
-  const pairs = (headerOf(request, "cookie") ?? "").split(";").map((pair) => pair.trim());
+export function getCookie(request: Request, name: string): string | undefined {
+  const pairs = (getHeader(request, "cookie") ?? "").split(";").map((pair) => pair.trim());
   return pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
 }

@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import { type Call, headerOf, type LocalResponse, redirectResponse } from "./call.ts";
+import { type Call, getHeader, type LocalResponse, redirectResponse } from "./call.ts";
 import { ConnectionLimits } from "./connection-limits.ts";
 import { handleCors } from "./cors.ts";
 import { createExternalAuth } from "./external-auth.ts";
@@ -29,7 +29,7 @@ export function createChecks(clock: Clock): readonly Check[] {
     async (call) => {
       const { basicAuth } = call.rule;
       if (!basicAuth) return undefined;
-      call.user = await passwords.check(basicAuth.users, headerOf(call.request, "authorization"));
+      call.user = await passwords.check(basicAuth.users, getHeader(call.request, "authorization"));
       if (call.user !== undefined) return undefined;
       return { code: 401, headers: ["WWW-Authenticate", `Basic realm="${basicAuth.realm.replace(/["\\]/g, "\\$&")}"`] };
     },

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Random } from "@flotilla/base";
 import type { Affinity, Backend, Canary, Rule } from "../routing/route.ts";
-import { type Call, cookieOf, headerOf } from "./call.ts";
+import { type Call, getCookie, getHeader } from "./call.ts";
 
 /** Picks a matching canary, or else one of the backends by weight. */
 export function chooseBackend(call: Call, random: Random): Backend | undefined {
@@ -13,7 +13,7 @@ export function chooseBackend(call: Call, random: Random): Backend | undefined {
 
 /** Whether the client opts in to the canary or out of it. Undefined if it does neither. */
 function canaryPreference({ header, cookie }: Canary, { request }: Call): boolean | undefined {
-  const value = header && headerOf(request, header.name.toLowerCase());
+  const value = header && getHeader(request, header.name.toLowerCase());
   if (header && value !== undefined) {
     if (header.value !== undefined) {
       if (value === header.value) return true;
@@ -21,7 +21,7 @@ function canaryPreference({ header, cookie }: Canary, { request }: Call): boolea
       if (header.pattern.test(value)) return true;
     } else if (value === "always" || value === "never") return value === "always";
   }
-  const choice = cookie && cookieOf(request, cookie);
+  const choice = cookie && getCookie(request, cookie);
   return choice === "always" || choice === "never" ? choice === "always" : undefined;
 }
 
@@ -42,7 +42,7 @@ export const stickyValue = (address: string): string => createHash("sha256").upd
 /** Returns the Set-Cookie value for session affinity, or undefined if the client already has that cookie. */
 export function stickyCookie(affinity: Affinity, call: Call, address: string): string | undefined {
   const value = stickyValue(address);
-  if (cookieOf(call.request, affinity.cookie) === value) return undefined;
+  if (getCookie(call.request, affinity.cookie) === value) return undefined;
   const secure = affinity.secure === "always" || call.url.scheme === "https";
   return `${affinity.cookie}=${value}${affinity.attributes}${secure ? "; Secure" : ""}`;
 }

@@ -1,11 +1,11 @@
 import { split } from "@flotilla/base";
-import { type Call, headerOf, type LocalResponse } from "./call.ts";
+import { type Call, getHeader, type LocalResponse } from "./call.ts";
 
 /** Adds the CORS headers to the response, and responds to preflight requests directly. */
 export function handleCors(call: Call): LocalResponse | undefined {
   const { cors } = call.rule;
   if (!cors) return undefined;
-  const origin = headerOf(call.request, "origin");
+  const origin = getHeader(call.request, "origin");
   const allowed = origin !== undefined && cors.origins.some((pattern) => matchesOrigin(pattern, origin));
   if (allowed) {
     // Browsers reject "*" together with credentials, so the origin is echoed in that case.
@@ -15,9 +15,9 @@ export function handleCors(call: Call): LocalResponse | undefined {
     if (cors.credentials) call.extraHeaders.push("Access-Control-Allow-Credentials", "true");
     if (cors.expose) call.extraHeaders.push("Access-Control-Expose-Headers", cors.expose);
   }
-  if (call.request.method !== "OPTIONS" || headerOf(call.request, "access-control-request-method") === undefined) return undefined;
+  if (call.request.method !== "OPTIONS" || getHeader(call.request, "access-control-request-method") === undefined) return undefined;
   if (allowed) {
-    const expandWildcard = (desired: string, header: string) => (desired === "*" ? (headerOf(call.request, header) ?? "*") : desired);
+    const expandWildcard = (desired: string, header: string) => (desired === "*" ? (getHeader(call.request, header) ?? "*") : desired);
     call.extraHeaders.push("Access-Control-Allow-Methods", expandWildcard(cors.methods, "access-control-request-method"));
     const headers = expandWildcard(cors.headers, "access-control-request-headers");
     if (headers) call.extraHeaders.push("Access-Control-Allow-Headers", headers);

@@ -2,7 +2,7 @@ import http from "node:http";
 import https from "node:https";
 import { changeHeaders, withoutHeaders } from "../routing/change.ts";
 import type { ExternalAuth } from "../routing/route.ts";
-import { type Call, headerOf, type LocalResponse } from "./call.ts";
+import { type Call, getHeader, type LocalResponse } from "./call.ts";
 import { isHopByHop } from "./messages.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -18,7 +18,7 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
 
   const authorize = async (call: Call, auth: ExternalAuth): Promise<LocalResponse | undefined> => {
     const { url: requestUrl, request, extraHeaders } = call;
-    const original = `${requestUrl.scheme}://${headerOf(request, "host") ?? requestUrl.host}${requestUrl.path}${requestUrl.search}`;
+    const original = `${requestUrl.scheme}://${getHeader(request, "host") ?? requestUrl.host}${requestUrl.path}${requestUrl.search}`;
     const url = new URL(expandVariables(auth.url, call, original));
     const raw = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || BODY_HEADERS.has(name) || name.startsWith(":"));
     const subrequestHeaders = [
@@ -57,7 +57,7 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
 
 /** Expands the nginx variables that are commonly used in auth-url and auth-signin. */
 function expandVariables(text: string, { url: requestUrl, request }: Call, original: string): string {
-  const host = headerOf(request, "host") ?? requestUrl.host;
+  const host = getHeader(request, "host") ?? requestUrl.host;
   const values: Record<string, string> = {
     host: requestUrl.host,
     http_host: host,

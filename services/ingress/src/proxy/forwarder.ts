@@ -4,7 +4,7 @@ import { rewritePath, withoutHeaders } from "../routing/change.ts";
 import type { Backend, Protocol, Target } from "../routing/route.ts";
 import type { Balancer } from "./balancer.ts";
 import type { Call, LocalResponse } from "./call.ts";
-import { cookieOf, headerOf } from "./call.ts";
+import { getCookie, getHeader } from "./call.ts";
 import { chooseBackend, stickyCookie, stickyValue } from "./choose.ts";
 import { hasBody, isHopByHop } from "./messages.ts";
 import { podHeaders } from "./pod-headers.ts";
@@ -102,7 +102,7 @@ export class Forwarder {
     if (!target) return { code: rule.noTargetCode };
     // The default backend must not change the cookie, which would move the client to another pod.
     const affinity = target === rule.defaultBackend?.target ? undefined : rule.affinity;
-    const cookie = affinity && cookieOf(request, affinity.cookie);
+    const cookie = affinity && getCookie(request, affinity.cookie);
     const addresses = balancer.order(target, cookie ? (address) => stickyValue(address) === cookie : undefined);
     if (addresses.length === 0) return { code: 503 };
 
@@ -159,7 +159,7 @@ function errorBackend({ rule: { defaultBackend }, request, url }: Call, code: nu
   const { target, headers: backendInfo } = defaultBackend;
   const errorHeaders = [
     ["X-Code", String(code)],
-    ["X-Format", headerOf(request, "accept") ?? ""],
+    ["X-Format", getHeader(request, "accept") ?? ""],
     ["X-Original-URI", `${url.path}${url.search}`],
   ] as const;
   return { weight: 1, target, requestHeaders: { set: [...errorHeaders, ...backendInfo] } };

@@ -2,12 +2,12 @@ import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { changeHeaders, type HeaderList, headerPairs, withoutHeaders } from "../routing/change.ts";
-import { hostOf } from "../routing/hosts.ts";
+import { parseHostHeader } from "../routing/hosts.ts";
 import { routedPath } from "../routing/path.ts";
 import type { Route, Rule } from "../routing/route.ts";
-import { type Entry, routeOf } from "../routing/table.ts";
+import { type Entry, matchRequest } from "../routing/table.ts";
 import { logLine, type Outcome } from "./access-log.ts";
-import { type Call, headerOf, type LocalResponse } from "./call.ts";
+import { type Call, getHeader, type LocalResponse } from "./call.ts";
 import { createChecks } from "./checks.ts";
 import type { Forwarded, Forwarder } from "./forwarder.ts";
 import { abortResponse, isHopByHop, type Request, type Response, sendHead } from "./messages.ts";
@@ -104,20 +104,20 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
 function createCall(entry: Entry, request: Request, done: AbortSignal, random: Random, { useForwardedHeaders }: HandlerConfig): Call {
   const [path = "/", ...query] = (request.url ?? "/").split("?");
   const search = query.length > 0 ? `?${query.join("?")}` : "";
-  const host = hostOf(headerOf(request, "host") ?? headerOf(request, ":authority"));
+  const host = parseHostHeader(getHeader(request, "host") ?? getHeader(request, ":authority"));
   const peer = (request.socket.remoteAddress ?? "").replace(/^::ffff:/, "");
-  const before = useForwardedHeaders ? headerOf(request, "x-forwarded-for") : undefined;
-  const proto = useForwardedHeaders ? headerOf(request, "x-forwarded-proto") : undefined;
-  const port = Number((useForwardedHeaders && headerOf(request, "x-forwarded-port")) || entry.publicPort);
+  const before = useForwardedHeaders ? getHeader(request, "x-forwarded-for") : undefined;
+  const proto = useForwardedHeaders ? getHeader(request, "x-forwarded-proto") : undefined;
+  const port = Number((useForwardedHeaders && getHeader(request, "x-forwarded-port")) || entry.publicPort);
   const scheme = proto === "https" || (proto === undefined && entry.certificates) ? "https" : "http";
   const routed = routedPath(path);
   const attributes = {
     method: request.method ?? "GET",
     path: routed ?? "",
     query: search.slice(1),
-    header: (name: string) => headerOf(request, name),
+    header: (name: string) => getHeader(request, name),
   };
-  const route = routed === undefined ? BAD_PATH : isMisdirected(entry, request, host) ? MISDIRECTED : routeOf(entry, host, attributes);
+  const route = routed === undefined ? BAD_PATH : isMisdirected(entry, request, host) ? MISDIRECTED : matchRequest(entry, host, attributes);
   const { match, rule } = route ?? missingRoute(entry);
   return {
     request,
@@ -127,7 +127,7 @@ function createCall(entry: Entry, request: Request, done: AbortSignal, random: R
     path: routed ?? path,
     client: before?.split(",", 1).join("").trim() || peer,
     forwardedFor: before ? `${before}, ${peer}` : peer,
-    id: headerOf(request, "x-request-id") ?? Buffer.from(random.bytes(16)).toString("hex"),
+    id: getHeader(request, "x-request-id") ?? Buffer.from(random.bytes(16)).toString("hex"),
     done,
     extraHeaders: [],
   };

@@ -1,6 +1,6 @@
 import { changeHeaders, type HeaderList, withoutHeaders } from "../routing/change.ts";
 import type { Backend } from "../routing/route.ts";
-import { type Call, headerOf } from "./call.ts";
+import { type Call, getHeader } from "./call.ts";
 import { hasBody, isHopByHop } from "./messages.ts";
 
 /** Headers that the proxy writes itself, so that pods can rely on them. */
@@ -20,7 +20,7 @@ const PROXY_HEADERS = new Set([
 /** Returns the headers of the upstream request, including ingress-nginx's X-Forwarded-* headers. */
 export function podHeaders(call: Call, backend: Backend): HeaderList {
   const { request, url, rule, client } = call;
-  const host = headerOf(request, "host") ?? headerOf(request, ":authority") ?? url.host;
+  const host = getHeader(request, "host") ?? getHeader(request, ":authority") ?? url.host;
   const headers = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || PROXY_HEADERS.has(name) || name.startsWith(":"));
   headers.push(
     "Host",

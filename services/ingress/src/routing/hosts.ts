@@ -43,7 +43,7 @@ export class HostTable<T> {
 }
 
 /** Returns the hostname in a Host header, in lowercase and without the port or a trailing dot. */
-export function hostOf(header: string | undefined): string {
+export function parseHostHeader(header: string | undefined): string {
   if (!header) return "";
   const name = header.startsWith("[") ? header.slice(0, header.indexOf("]") + 1) : beforeFirst(header, ":");
   return (name.endsWith(".") ? name.slice(0, -1) : name).toLowerCase();

@@ -31,7 +31,7 @@ export interface RoutingTable {
 }
 
 /** Finds a request's route. Only the most specific listener and host are considered, with no fallback to less specific ones. */
-export function routeOf(entry: Entry, host: string, request: RequestAttributes): Route | undefined {
+export function matchRequest(entry: Entry, host: string, request: RequestAttributes): Route | undefined {
   const routes = entry.listeners.find(host)?.routes.find(host);
   return routes && findRoute(routes, request);
 }

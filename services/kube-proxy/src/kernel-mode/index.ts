@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { familyOf, formatCidr, mustParseCidr } from "@flotilla/base";
+import { formatCidr, getIpFamily, mustParseCidr } from "@flotilla/base";
 import { ip, runNft } from "@flotilla/forwarding/kernel.ts";
 import { BridgeRedirects } from "../bridge-redirects.ts";
 import type { Mode, ModeConfig, ModeDeps } from "../mode.ts";
@@ -37,7 +37,7 @@ export function kernelMode(deps: Pick<ModeDeps, "clock" | "log" | "interfaces" |
     forwarder,
     // Traffic that no rule matches must terminate on this node instead of following the default route.
     async add(range) {
-      const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces())[familyOf(range)];
+      const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces())[getIpFamily(range)];
       await ip(range, `route replace local ${normalize(range)} dev lo${main ? ` src ${main}` : ""}`);
     },
     remove: (range) => ip(range, `route delete local ${normalize(range)} dev lo`),

@@ -1,7 +1,7 @@
-import { familyOf, type IpFamily } from "@flotilla/base";
+import { getIpFamily, type IpFamily } from "@flotilla/base";
 import { allBackends, type Rule } from "@flotilla/forwarding";
 import { splitHostPort } from "@flotilla/forwarding/dial.ts";
-import { chain, digest, type Layer, layersOf, type NftSet, type Ruleset } from "../nft/ruleset.ts";
+import { buildLayers, chain, digest, type Layer, type NftSet, type Ruleset } from "../nft/ruleset.ts";
 import type { EndpointNumbers } from "./endpoint-numbers.ts";
 
 /** Same table name as upstream. */
@@ -45,8 +45,8 @@ export function render(rules: Iterable<Rule>, numbers: EndpointNumbers, network:
   const all = [...rules];
   const sets = new Map<string, NftSet>();
   const chains = new Map<"ip" | "ip6", string>();
-  for (const layer of layersOf(network.families)) {
-    const familyRules = all.filter(({ address }) => familyOf(address) === layer.family);
+  for (const layer of buildLayers(network.families)) {
+    const familyRules = all.filter(({ address }) => getIpFamily(address) === layer.family);
     const restricted = familyRules.filter(({ sources }) => sources);
     const timeouts = [
       ...new Set(familyRules.flatMap(({ affinityMs }) => (affinityMs === undefined ? [] : [secondsOf(affinityMs)]))),
@@ -124,7 +124,7 @@ export const endpointId = ({ key, affinityMs }: Rule, backend: string): string =
   affinityMs === undefined ? backend : `${key} ${backend}`;
 
 function chainsOf({ table }: Layer, network: NetworkConfig, timeouts: readonly number[], restricted: readonly Rule[]): string {
-  const of = (ranges: readonly string[]) => ranges.filter((range) => (familyOf(range) === "IPv4") === (table === "ip"));
+  const of = (ranges: readonly string[]) => ranges.filter((range) => (getIpFamily(range) === "IPv4") === (table === "ip"));
   const [pods, services, bridgedRanges] = [network.podRanges, network.serviceRanges, network.bridgedRanges].map(of) as [
     string[],
     string[],

@@ -4,7 +4,7 @@ import { compile, rulesAllow } from "./compile.ts";
 import type { PodInfo, PolicyInputs } from "./inputs.ts";
 import { PolicyModel } from "./model.ts";
 import { parsePolicy } from "./policy.ts";
-import { CASES, expected, type Step } from "./testing/cases.ts";
+import { CASES, expectsAllowed, type Step } from "./testing/cases.ts";
 
 const NAMES = ["x", "y", "z"].flatMap((ns) => ["a", "b", "c"].map((pod) => `${ns}/${pod}`));
 const NODES = ["n1", "n2"];
@@ -39,10 +39,10 @@ for (const [name, steps] of Object.entries(CASES)) {
           if (from === to) continue;
           const connection = { client: addressOf(from), server: addressOf(to), protocol: step.protocol ?? "TCP", port: step.port } as const;
           const what = `step ${index}: ${from} > ${to}`;
-          assert.equal(model.allows("egress", connection) && model.allows("ingress", connection), expected(step, from, to), what);
+          assert.equal(model.allows("egress", connection) && model.allows("ingress", connection), expectsAllowed(step, from, to), what);
           const kernel =
             rulesAllow(nodeOf(connection.client), "egress", connection) && rulesAllow(nodeOf(connection.server), "ingress", connection);
-          assert.equal(kernel, expected(step, from, to), `${what}, by the nodes' rules`);
+          assert.equal(kernel, expectsAllowed(step, from, to), `${what}, by the nodes' rules`);
         }
       }
     }

@@ -1,5 +1,5 @@
 import { digest } from "../nft/ruleset.ts";
-import { type Grant, Grants, textOf } from "./grants.ts";
+import { formatGrant, type Grant, Grants } from "./grants.ts";
 import type { PolicyInputs } from "./inputs.ts";
 import { PolicyModel } from "./model.ts";
 import type { Direction } from "./policy.ts";
@@ -35,7 +35,7 @@ export function compile(inputs: PolicyInputs, context: NodeContext): Compiled {
     for (const pod of local) {
       const allowed = grants.of(pod, direction);
       if (!allowed) continue;
-      const name = `${direction}_${digest(allowed.map(textOf).join("\n"))}`;
+      const name = `${direction}_${digest(allowed.map(formatGrant).join("\n"))}`;
       chains.set(name, allowed);
       for (const ip of pod.ips) found.set(ip, name);
     }

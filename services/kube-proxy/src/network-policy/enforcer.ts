@@ -9,7 +9,7 @@ import { change, removeAll } from "../nft/script.ts";
 import type { Bridge } from "../pod-bridges.ts";
 import { compile } from "./compile.ts";
 import { createEvaluator, PolicyGate } from "./gate.ts";
-import { namespaceLabels, podInfoOf } from "./inputs.ts";
+import { namespaceLabels, toPodInfo } from "./inputs.ts";
 import { PolicyModel } from "./model.ts";
 import { render, TABLE } from "./nft.ts";
 import { parsePolicy } from "./policy.ts";
@@ -124,7 +124,7 @@ export class Enforcer {
         this.scheduleSync();
       }, RESYNC_MS);
       void this.synced().then(() => {
-        this.watch(objects.pods, podInfoOf);
+        this.watch(objects.pods, toPodInfo);
         this.watch(objects.namespaces, ({ metadata }) => metadata.labels);
         this.watch(objects.nodes, ({ spec, status }) => [spec?.podCIDRs, status?.addresses]);
       });
@@ -163,7 +163,7 @@ export class Enforcer {
     const startMs = deps.clock.monotonic();
     const inputs = {
       policies: deps.policies.lister.list().map(parsePolicy),
-      pods: objects.pods.lister.list().flatMap((pod) => podInfoOf(pod) ?? []),
+      pods: objects.pods.lister.list().flatMap((pod) => toPodInfo(pod) ?? []),
       namespaces: namespaceLabels(objects.namespaces.lister.list()),
     };
     // Hollow nodes report the gateway's address, but connections from there come from outside of the cluster.

@@ -1,4 +1,4 @@
 // Evaluates NetworkPolicies without touching the kernel.
-export { namespaceLabels, podInfoOf } from "./inputs.ts";
+export { namespaceLabels, toPodInfo } from "./inputs.ts";
 export { PolicyModel } from "./model.ts";
 export { parsePolicy } from "./policy.ts";

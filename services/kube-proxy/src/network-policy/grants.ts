@@ -49,7 +49,7 @@ export class Grants {
         ),
       ),
     );
-    const byText = new Map(grants.map((grant) => [textOf(grant), grant]));
+    const byText = new Map(grants.map((grant) => [formatGrant(grant), grant]));
     return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, grant]) => grant);
   }
 
@@ -89,7 +89,7 @@ export class Grants {
 }
 
 /** Returns a canonical string for a grant. */
-export function textOf({ others, protocol, ports, servers }: Grant): string {
+export function formatGrant({ others, protocol, ports, servers }: Grant): string {
   const where = !others ? "" : "set" in others ? others.set : [others.range, ...others.except].map(formatCidr).join("-");
   return [where, protocol, ports?.join("-"), servers].join(" ");
 }

@@ -22,7 +22,7 @@ export interface PodInfo {
  * Extracts the fields that policies need. Returns undefined for hostNetwork pods, to which policies don't apply, and for terminated pods,
  * which no longer own their IP.
  */
-export function podInfoOf(pod: Pod): PodInfo | undefined {
+export function toPodInfo(pod: Pod): PodInfo | undefined {
   const { spec, status, metadata } = pod;
   if (spec?.hostNetwork || status?.phase === "Succeeded" || status?.phase === "Failed") return undefined;
   const ips = status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (status?.podIP ? [status.podIP] : []);

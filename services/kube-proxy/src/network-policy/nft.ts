@@ -1,5 +1,5 @@
-import { beforeFirst, familyOf, formatCidr, type IpFamily, type IpRange } from "@flotilla/base";
-import { chain, IPV6, type Layer, layersOf, type NftSet, type Ruleset, type TableFamily } from "../nft/ruleset.ts";
+import { beforeFirst, formatCidr, getIpFamily, type IpFamily, type IpRange } from "@flotilla/base";
+import { buildLayers, chain, IPV6, type Layer, type NftSet, type Ruleset, type TableFamily } from "../nft/ruleset.ts";
 import { type Bridge, redirectRule } from "../pod-bridges.ts";
 import { SERVICE_LINK } from "../service-network/namespace.ts";
 import type { Compiled } from "./compile.ts";
@@ -42,11 +42,11 @@ const backwardOf = ({ table }: Layer): ConnectionExprs => ({
  * - The `bridge` table redirects same-node pod traffic through the IP stack, if it would otherwise bypass the other rules.
  */
 export function render(compiled: Compiled, bridges: readonly Bridge[], families: readonly IpFamily[] = ["IPv4"]): Ruleset {
-  const layers = layersOf(families);
+  const layers = buildLayers(families);
   const sets = new Map<string, NftSet>();
   for (const layer of layers) {
     for (const [name, set] of setsOf(compiled, layer)) sets.set(`${layer.table} ${name}`, set);
-    const isolated = [...compiled.ingress.keys(), ...compiled.egress.keys()].filter((ip) => familyOf(ip) === layer.family);
+    const isolated = [...compiled.ingress.keys(), ...compiled.egress.keys()].filter((ip) => getIpFamily(ip) === layer.family);
     sets.set(`bridge isolated_${layer.table}`, { type: layer.address, elements: new Set(isolated) });
   }
   const chains = layers.map((layer) => [layer.table, ipChains(compiled, layer)] as const);
@@ -58,7 +58,7 @@ function setsOf({ grants, ingress, egress, services, nodes }: Compiled, { family
   const sets = new Map<string, NftSet>();
   /** Adds a set with those elements that begin with an address of this family. */
   const add = (name: string, type: string, elements: Iterable<string>) =>
-    sets.set(name, { type, elements: new Set([...elements].filter((element) => familyOf(beforeFirst(element, " ")) === family)) });
+    sets.set(name, { type, elements: new Set([...elements].filter((element) => getIpFamily(beforeFirst(element, " ")) === family)) });
   const server = `${address} . inet_proto . inet_service`;
   for (const [name, addresses] of grants.addresses) add(name, address, addresses);
   add("nodes", address, nodes);
@@ -132,7 +132,7 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
 function bridgeChains(bridges: readonly Bridge[], layers: readonly Layer[]): string {
   const redirect = layers.flatMap(({ family, table }) =>
     bridges
-      .filter(({ range }) => familyOf(range) === family)
+      .filter(({ range }) => getIpFamily(range) === family)
       .flatMap((bridge) => ["saddr", "daddr"].map((end) => redirectRule(bridge, `${table} ${end} @isolated_${table} `))),
   );
   return chain("same_node", [

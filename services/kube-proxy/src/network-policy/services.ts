@@ -1,5 +1,5 @@
 import { digest } from "../nft/ruleset.ts";
-import { type Grant, type Grants, textOf } from "./grants.ts";
+import { formatGrant, type Grant, type Grants } from "./grants.ts";
 import type { PolicyModel } from "./model.ts";
 import type { Protocol } from "./policy.ts";
 
@@ -66,7 +66,7 @@ function clientsOf({ protocol, backends }: ServiceAddress, { model, grants }: Co
     for (const grant of allowed) {
       if (!grants.covers({ ...grant, others: undefined }, ip, { ip, protocol, port })) continue;
       if (!grant.others) return undefined;
-      clients.set(textOf({ others: grant.others, protocol: undefined, ports: undefined, servers: undefined }), grant.others);
+      clients.set(formatGrant({ others: grant.others, protocol: undefined, ports: undefined, servers: undefined }), grant.others);
     }
   }
   return clients;

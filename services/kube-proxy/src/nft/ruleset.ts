@@ -30,7 +30,7 @@ export interface Layer {
 }
 export const IPV4: Layer = { family: "IPv4", table: "ip", address: "ipv4_addr", redirect: "icmp type redirect" };
 export const IPV6: Layer = { family: "IPv6", table: "ip6", address: "ipv6_addr", redirect: "icmpv6 type nd-redirect" };
-export const layersOf = (families: readonly IpFamily[]): Layer[] => [IPV4, IPV6].filter(({ family }) => families.includes(family));
+export const buildLayers = (families: readonly IpFamily[]): Layer[] => [IPV4, IPV6].filter(({ family }) => families.includes(family));
 
 export const chain = (name: string, lines: readonly string[]): string =>
   [`chain ${name} {`, ...lines.map((line) => `  ${line}${line.startsWith("type ") ? ";" : ""}`), "}"].join("\n");

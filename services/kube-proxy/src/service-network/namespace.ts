@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { openSync, readFileSync } from "node:fs";
-import { type Clock, familyOf, type IpFamily, type Logger } from "@flotilla/base";
+import { type Clock, getIpFamily, type IpFamily, type Logger } from "@flotilla/base";
 import type { Bind, Sockets } from "@flotilla/forwarding";
 import { IPV6_BINDING, ip, ipBatch } from "@flotilla/forwarding/kernel.ts";
 import { run } from "@flotilla/process/command.ts";
@@ -76,7 +76,7 @@ export class ServiceNamespace {
 
   /** Makes a Service CIDR reachable from the node and its pods. */
   async add(range: string): Promise<void> {
-    const family = familyOf(range);
+    const family = getIpFamily(range);
     if (!this.joined.has(family)) await this.joinFamily(family);
     const main = this.deps.mainAddresses[family];
     await this.inside(range, `route replace local ${range} dev lo`);

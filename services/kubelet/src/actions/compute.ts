@@ -2,7 +2,7 @@ import type { Container } from "@flotilla/api";
 import { containerHash } from "../cri/labels.ts";
 import { latest, type ObservedContainer, type ObservedPod } from "../cri/observed.ts";
 import { ephemeralContainers, initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
-import { restartPolicyOf, restartSources, restartsAfter } from "../pods/restart.ts";
+import { getRestartPolicy, restartSources, restartsAfter } from "../pods/restart.ts";
 
 /** Probe results by container ID. undefined means no result yet. */
 export interface ProbeResults {
@@ -54,7 +54,7 @@ function recreate(pod: Pod, observed: ObservedPod): PodActions {
   const attempt = newest ? newest.attempt + 1 : 0;
   const toStart = mainContainers(pod).filter((c) => shouldStart(pod, c, latest(observed, c.name)));
   // An init container that may run only once is stopped first. Its exit code then decides whether the pod continues.
-  const runsOnce = init.some((c) => latest(observed, c.name)?.state === "running" && restartPolicyOf(pod, c) === "Never");
+  const runsOnce = init.some((c) => latest(observed, c.name)?.state === "running" && getRestartPolicy(pod, c) === "Never");
   // No new sandbox is needed if all containers have exited and won't be restarted.
   const create = attempt === 0 || (toStart.length > 0 && !runsOnce);
   const alive = observed.sandboxes.some((s) => s.ready) || observed.containers.some((c) => c.state === "running");
@@ -67,7 +67,7 @@ function recreate(pod: Pod, observed: ObservedPod): PodActions {
 function shouldStart(pod: Pod, container: Container, last: ObservedContainer | undefined): boolean {
   if (!last || last.state === "created" || last.state === "unknown") return true;
   // This container belongs to a dead sandbox. It is stopped, and must not run twice if its restart policy forbids that.
-  if (last.state === "running") return restartPolicyOf(pod, container) !== "Never";
+  if (last.state === "running") return getRestartPolicy(pod, container) !== "Never";
   return restartsAfter(pod, container, last.exitCode);
 }
 
@@ -114,7 +114,7 @@ function killDecision(pod: Pod, container: Container, current: ObservedContainer
   };
   if (current.hash !== "" && current.hash !== containerHash(container)) return decision("definition changed", true);
   const failed = (kind: string, probe: typeof livenessProbe) =>
-    decision(`failed ${kind} probe`, restartPolicyOf(pod, container) !== "Never", probe?.terminationGracePeriodSeconds);
+    decision(`failed ${kind} probe`, getRestartPolicy(pod, container) !== "Never", probe?.terminationGracePeriodSeconds);
   if (probes.liveness(current.id) === false) return failed("liveness", livenessProbe);
   if (probes.startup(current.id) === false) return failed("startup", startupProbe);
   return undefined;

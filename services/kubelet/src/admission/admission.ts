@@ -120,11 +120,11 @@ export interface Shortage {
 }
 
 /** Returns the amount of a resource in millicores, bytes, or as a count. */
-export const amountOf = (name: string, list: ResourceList): number => (name === "cpu" ? quantityMilliValue : quantityValue)(list[name]);
+export const getAmount = (name: string, list: ResourceList): number => (name === "cpu" ? quantityMilliValue : quantityValue)(list[name]);
 
 /** Returns a failure if the pod's requests don't fit alongside the other pods. In-place resize uses this check too. */
 export function resources(pod: Pod, others: readonly Pod[], host: Pick<AdmissionContext, "allocatable">): PodFailure | undefined {
-  const [first] = shortagesOf(pod, others, host);
+  const [first] = findShortages(pod, others, host);
   if (!first) return undefined;
   const { name, requested, used, capacity } = first;
   return {
@@ -139,7 +139,7 @@ function requestsOf(pod: Pod): ResourceList {
   return Object.fromEntries(Object.entries(podRequests(pod.spec)).filter(([name]) => !claimed.has(name)));
 }
 
-export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: Pick<AdmissionContext, "allocatable">): Shortage[] {
+export function findShortages(pod: Pod, others: readonly Pod[], { allocatable }: Pick<AdmissionContext, "allocatable">): Shortage[] {
   const shortages: Shortage[] = [];
   const pods = quantityValue(allocatable["pods"] ?? "110");
   if (others.length + 1 > pods) shortages.push({ name: "pods", requested: 1, used: others.length, capacity: pods });
@@ -147,11 +147,11 @@ export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: P
   const used = others.map(requestsOf);
   const names = [...FIRST, ...Object.keys(requests).filter((name) => !FIRST.includes(name))];
   for (const name of names) {
-    const requested = amountOf(name, requests);
+    const requested = getAmount(name, requests);
     // An extended resource that the node doesn't list is managed by the cluster, so it isn't counted here.
     if (requested === 0 || (isExtendedResource(name) && allocatable[name] === undefined)) continue;
-    const taken = used.reduce((sum, list) => sum + amountOf(name, list), 0);
-    const capacity = amountOf(name, allocatable);
+    const taken = used.reduce((sum, list) => sum + getAmount(name, list), 0);
+    const capacity = getAmount(name, allocatable);
     if (taken + requested > capacity) shortages.push({ name, requested, used: taken, capacity });
   }
   return shortages;

@@ -4,7 +4,7 @@ import { Pods } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
 import type { Pod } from "../pods/pod.ts";
 import { makePod, startHarness } from "../testing/harness.ts";
-import { shortagesOf } from "./admission.ts";
+import { findShortages } from "./admission.ts";
 import { getPodsToPreempt } from "./preemption.ts";
 
 /** Creates a pod from quantities such as "1 2Gi" for cpu and memory. A trailing "=" sets equal limits, so the pod is Guaranteed. */
@@ -19,7 +19,7 @@ const CRITICAL = 2_000_000_000;
 const check = (what: string, desired: string, others: Pod[], expected: string[] | undefined) =>
   test(what, () => {
     const by = pod("by", desired, CRITICAL);
-    const shortages = shortagesOf(by, others, { allocatable: { cpu: "2", memory: "2Gi" } });
+    const shortages = findShortages(by, others, { allocatable: { cpu: "2", memory: "2Gi" } });
     assert.deepEqual(
       getPodsToPreempt(by, others, shortages)?.map(({ metadata }) => metadata.name),
       expected,

@@ -1,7 +1,7 @@
 /** Selects the pods to preempt so that a critical pod can run, as upstream does (pkg/kubelet/preemption). */
 import { podQosClass, podRequests } from "@flotilla/api";
 import { isCritical, type Pod } from "../pods/pod.ts";
-import { amountOf, type Shortage } from "./admission.ts";
+import { getAmount, type Shortage } from "./admission.ts";
 
 /** The amounts that still have to be freed, by the name of the resource. */
 type Missing = ReadonlyMap<string, number>;
@@ -50,7 +50,7 @@ function getPodsToPreemptByDistance(pods: readonly Pod[], missing: Missing): Pod
   return chosen;
 }
 
-const requestOf = (pod: Pod, name: string): number => (name === "pods" ? 1 : amountOf(name, podRequests(pod.spec)));
+const requestOf = (pod: Pod, name: string): number => (name === "pods" ? 1 : getAmount(name, podRequests(pod.spec)));
 
 /** Returns how much would still be missing without a pod. Each resource counts the same, whatever its unit is. */
 function distance(missing: Missing, pod: Pod): number {

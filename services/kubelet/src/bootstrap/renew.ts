@@ -48,7 +48,7 @@ export async function renewCertificate(
 }
 
 /** Returns when a PEM certificate expires, in milliseconds since the epoch. As upstream's metric, it is Infinity without a valid one. */
-export function expiryOf(cert: string | undefined, log: Logger): number {
+export function getExpiry(cert: string | undefined, log: Logger): number {
   if (cert === undefined) return Number.POSITIVE_INFINITY;
   try {
     return Date.parse(new X509Certificate(cert).validTo);

@@ -18,7 +18,7 @@ export type KubeletFlags = Flags<typeof KUBELET_FLAGS>;
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Builds the configuration from the flags. Generates a serving certificate if they specify none. @throws FlagError */
-export async function configOf(given: KubeletFlags, deps: BaseDeps): Promise<KubeletConfig> {
+export async function buildKubeletConfig(given: KubeletFlags, deps: BaseDeps): Promise<KubeletConfig> {
   const flags = withHostPaths(given);
   const nodeName = (flags["hostname-override"] || hostname()).toLowerCase();
   const nodeIPs = flags["node-ip"].length > 0 ? flags["node-ip"] : [firstAddress()];

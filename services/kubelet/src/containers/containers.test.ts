@@ -4,7 +4,7 @@ import type { Container } from "@flotilla/api";
 import type { Pod } from "../pods/pod.ts";
 import { containerConfig } from "./container-config.ts";
 import { parseResolvConf, podDns } from "./dns.ts";
-import { hostnameOf, hostsFile, kernelHostname } from "./hosts.ts";
+import { getHostname, hostsFile, kernelHostname } from "./hosts.ts";
 import { linuxResources, oomScoreAdj } from "./resources.ts";
 import { sandboxConfig } from "./sandbox-config.ts";
 import { containerSecurity } from "./security.ts";
@@ -33,10 +33,10 @@ test("the contents of resolv.conf depend on dnsPolicy", () => {
 });
 
 test("a pod's hostname and hosts file contain its names and aliases", () => {
-  assert.deepEqual(hostnameOf(pod({}), "n1", "cluster.local"), { hostname: "web" });
+  assert.deepEqual(getHostname(pod({}), "n1", "cluster.local"), { hostname: "web" });
   const named = pod({ hostname: "h", subdomain: "sub", hostAliases: [{ ip: "1.1.1.1", hostnames: ["one", "uno"] }] });
-  assert.deepEqual(hostnameOf(pod({ hostnameOverride: "db.example", subdomain: "s" }), "n1", "cluster.local"), { hostname: "db.example" });
-  const { hostname, domain } = hostnameOf(named, "n1", "cluster.local");
+  assert.deepEqual(getHostname(pod({ hostnameOverride: "db.example", subdomain: "s" }), "n1", "cluster.local"), { hostname: "db.example" });
+  const { hostname, domain } = getHostname(named, "n1", "cluster.local");
   assert.equal(domain, "sub.shop.svc.cluster.local");
   const text = hostsFile(named, ["10.0.0.5"], hostname, domain, "");
   assert.match(text, /^10\.0\.0\.5\th\.sub\.shop\.svc\.cluster\.local\th$/m);
@@ -44,7 +44,7 @@ test("a pod's hostname and hosts file contain its names and aliases", () => {
 });
 
 test("the runtime sets no hostname for a pod in the node's network", () => {
-  const nameOf = (settings: object) => kernelHostname(pod(settings), hostnameOf(pod(settings), "n1", "cluster.local"));
+  const nameOf = (settings: object) => kernelHostname(pod(settings), getHostname(pod(settings), "n1", "cluster.local"));
   assert.equal(nameOf({}), "web");
   assert.equal(nameOf({ subdomain: "sub", setHostnameAsFQDN: true }), "web.sub.shop.svc.cluster.local");
   assert.equal(nameOf({ hostNetwork: true }), "");

@@ -28,7 +28,7 @@ export function hostsFile(pod: Pod, ips: readonly string[], hostname: string, do
  * Returns a pod's hostname. If the pod names a subdomain, the domain of its full name is included. A hostnameOverride isn't a
  * name in DNS, so it has no domain (KEP-4762).
  */
-export function hostnameOf(pod: Pod, nodeName: string, clusterDomain: string): { hostname: string; domain?: string } {
+export function getHostname(pod: Pod, nodeName: string, clusterDomain: string): { hostname: string; domain?: string } {
   if (pod.spec?.hostNetwork) return { hostname: nodeName };
   if (pod.spec?.hostnameOverride) return { hostname: pod.spec.hostnameOverride };
   const hostname = (pod.spec?.hostname ?? pod.metadata.name).slice(0, 63).replace(/[-.]+$/, "");
@@ -43,7 +43,7 @@ const MAX_KERNEL_HOSTNAME = 64;
  * Returns the hostname that the runtime sets in the pod: the short name, unless the pod sets setHostnameAsFQDN. A hostNetwork pod gets none
  * and keeps the node's, since runc refuses to set one there. @throws Error if the FQDN is too long
  */
-export function kernelHostname(pod: Pod, { hostname, domain }: ReturnType<typeof hostnameOf>): string {
+export function kernelHostname(pod: Pod, { hostname, domain }: ReturnType<typeof getHostname>): string {
   if (pod.spec?.hostNetwork) return "";
   if (!pod.spec?.setHostnameAsFQDN || !domain) return hostname;
   const full = `${hostname}.${domain}`;

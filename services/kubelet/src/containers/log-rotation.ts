@@ -6,7 +6,7 @@ import { createGzip } from "node:zlib";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { PodCache } from "../cri/pod-cache.ts";
 import type { Runtime } from "../cri/runtime.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 
 export interface LogRotationSettings {
   maxBytes: number;
@@ -37,7 +37,7 @@ export async function runLogRotation(deps: Deps, settings: LogRotationSettings, 
     const running = deps.podCache.known().flatMap((pod) => pod.containers.filter((c) => c.state === "running" && c.logPath !== ""));
     for (const { id, name, logPath } of running) {
       await rotateIfLarge(deps, settings, id, logPath).catch((error) =>
-        deps.log.warn("could not rotate a log", { container: name, path: logPath, error: messageOf(error) }),
+        deps.log.warn("could not rotate a log", { container: name, path: logPath, error: formatError(error) }),
       );
     }
   }

@@ -1,6 +1,6 @@
 import { compareQuantity, type PersistentVolumeClaim, parseQuantity, quantityValue } from "@flotilla/api";
 import { Code } from "@flotilla/rpc";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import type { Pod } from "../pods/pod.ts";
 import type { CsiVolumeSpec } from "./requests.ts";
 
@@ -76,7 +76,7 @@ export class VolumeExpansion {
       });
       await this.deps.expanded(claim, use.size);
     } catch (error) {
-      const why = `Expander.NodeExpand failed to expand the volume : ${messageOf(error)}`;
+      const why = `Expander.NodeExpand failed to expand the volume : ${formatError(error)}`;
       const onlyOffline = (error as { code?: unknown }).code === Code.FAILED_PRECONDITION;
       if (!mounted && !onlyOffline) throw new Error(why, { cause: error });
       if (onlyOffline) this.handledSizes.set(keyOf(use), use.size);
@@ -97,7 +97,7 @@ export class VolumeExpansion {
     const isInfeasible = this.failed.has(keyOf(use)) && (isSmaller(requested, use.size) || isSmaller(use.size, requested));
     this.failed.add(keyOf(use));
     const step = isInfeasible || INFEASIBLE.includes((error as { code: unknown }).code) ? "NodeResizeInfeasible" : "NodeResizeInProgress";
-    await this.deps.progressed(claim, step, `failed to expand pvc with ${messageOf(error)}`);
+    await this.deps.progressed(claim, step, `failed to expand pvc with ${formatError(error)}`);
   }
 
   /**

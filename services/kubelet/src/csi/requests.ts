@@ -99,7 +99,7 @@ const MODES_BY_WRITERS: Record<string, Mode> = {
  * @param group the pod's fsGroup, if the driver applies it itself
  * @param supportsMultiWriter whether the driver has the SINGLE_NODE_MULTI_WRITER capability
  */
-export function capabilityOf(use: CsiVolumeSpec, group: number | undefined, supportsMultiWriter: boolean): VolumeCapability {
+export function buildCapability(use: CsiVolumeSpec, group: number | undefined, supportsMultiWriter: boolean): VolumeCapability {
   const accessMode = { mode: (supportsMultiWriter ? MODES_BY_WRITERS : MODES)[use.accessModes[0] ?? "ReadWriteOnce"]! };
   if (use.block) return { accessType: { $case: "block", value: {} }, accessMode };
   const mount = { fsType: use.fsType, mountFlags: [...use.mountOptions], volumeMountGroup: group === undefined ? "" : String(group) };

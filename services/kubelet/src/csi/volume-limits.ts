@@ -1,6 +1,6 @@
 import type { CSIDriver } from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import type { CsiDriver } from "./driver.ts";
 
 /** The shortest period that a CSIDriver may set. */
@@ -31,7 +31,7 @@ export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateL
         queriedMs.set(name, nowMs);
         await report(name, driver);
       } catch (error) {
-        log.debug("could not update the node's volume limit", { driver: name, why: messageOf(error) });
+        log.debug("could not update the node's volume limit", { driver: name, why: formatError(error) });
       }
     }
   }

@@ -15,8 +15,8 @@ import { type CsiDriver, isFinal } from "./driver.ts";
 import { type Expander, type ExpansionDeps, VolumeExpansion } from "./expansion.ts";
 import {
   attachmentName,
+  buildCapability,
   type CsiVolumeSpec,
-  capabilityOf,
   type NamespacedName,
   needsFsGroup,
   podInfo,
@@ -108,7 +108,7 @@ export class CsiVolumes {
       if (mounted && !csiDriver?.spec?.requiresRepublish && !this.expansion.isDue(use, claim)) return result;
       const staged = !use.inline && (await driver.stages());
       const data: VolumeData = { driverName: use.driver, volumeHandle: use.handle, inline: use.inline, staged };
-      const volumeCapability = capabilityOf(use, delegated ? group : undefined, await driver.supportsMultiWriter());
+      const volumeCapability = buildCapability(use, delegated ? group : undefined, await driver.supportsMultiWriter());
       const stagingTargetPath = staged ? this.staging(data) : "";
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
       const expand = (volumePath: string) =>

@@ -1,5 +1,5 @@
 import { podLimits, podRequests, quantityValue } from "@flotilla/api";
-import { gracePeriodOf, initContainers, isCritical, mainContainers, type Pod } from "../pods/pod.ts";
+import { getGracePeriod, initContainers, isCritical, mainContainers, type Pod } from "../pods/pod.ts";
 import type { Observation } from "./observe.ts";
 import { amountIn, SIGNALS, type Threshold } from "./thresholds.ts";
 import { type EvictionCandidate, sum } from "./usage.ts";
@@ -67,7 +67,7 @@ export function rank(threshold: Threshold, usages: readonly EvictionCandidate[])
  * Returns the grace period of a pod that is evicted because of a soft threshold. The node's setting can only shorten the pod's grace
  * period.
  */
-export const softGraceOf = (pod: Pod, maxSeconds: number): number => Math.max(1, Math.min(maxSeconds, gracePeriodOf(pod)));
+export const getSoftGrace = (pod: Pod, maxSeconds: number): number => Math.max(1, Math.min(maxSeconds, getGracePeriod(pod)));
 
 /** Returns the message in the status of an evicted pod. */
 export function shortageMessage(threshold: Threshold, observed: Observation, { pod, memory, disk }: EvictionCandidate): string {

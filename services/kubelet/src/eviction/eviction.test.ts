@@ -7,7 +7,7 @@ import { eventually } from "@flotilla/testing";
 import { systemExec } from "../exec.ts";
 import type { Pod } from "../pods/pod.ts";
 import { makePod, NODE, startHarness } from "../testing/harness.ts";
-import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
+import { getSoftGrace, overLimit, rank, shortageMessage } from "./choose.ts";
 import type { Observations } from "./observe.ts";
 import { evaluateThresholds, NO_PRESSURE } from "./pressure.ts";
 import { evictionReserve, parseThresholds, type Threshold } from "./thresholds.ts";
@@ -111,7 +111,7 @@ test("the message of an eviction also names sidecars, and the request of the pod
 
 test("a soft eviction's grace period is at most that of the pod, and at least one second", () => {
   const pod = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], terminationGracePeriodSeconds: 10 } };
-  assert.deepEqual([softGraceOf(pod, 60), softGraceOf(pod, 5), softGraceOf(pod, 0)], [10, 5, 1]);
+  assert.deepEqual([getSoftGrace(pod, 60), getSoftGrace(pod, 5), getSoftGrace(pod, 0)], [10, 5, 1]);
 });
 
 test("a pod exceeds its limits for disk space", () => {

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { sleep } from "@flotilla/base";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { ImageGCManager, type ImageGCPolicy } from "../images/image-gc-manager.ts";
 import { describePod, isCritical, type Pod } from "../pods/pod.ts";
 import type { WorkerDeps } from "../worker/deps.ts";
 import type { PodWorkers } from "../worker/pod-workers.ts";
-import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
+import { getSoftGrace, overLimit, rank, shortageMessage } from "./choose.ts";
 import type { HostStats } from "./host-stats.ts";
 import type { Observations } from "./observe.ts";
 import { evaluateThresholds, NO_PRESSURE } from "./pressure.ts";
@@ -67,7 +67,7 @@ export class EvictionManager {
         const evicted = await this.synchronize(await stats.observe({ node: rootDirectory, images }));
         if (evicted.length > 0) await this.waitForPodsCleanup(evicted, signal);
       } catch (error) {
-        log.warn("eviction check failed", { error: messageOf(error) });
+        log.warn("eviction check failed", { error: formatError(error) });
       }
       await sleep(clock, periodMs, signal);
     }
@@ -121,7 +121,7 @@ export class EvictionManager {
       this.evict(
         first.pod,
         message,
-        threshold.graceMs === 0 ? HARD_GRACE_SECONDS : softGraceOf(first.pod, this.settings.softGraceSeconds),
+        threshold.graceMs === 0 ? HARD_GRACE_SECONDS : getSoftGrace(first.pod, this.settings.softGraceSeconds),
         true,
       ),
     ];

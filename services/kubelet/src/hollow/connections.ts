@@ -59,7 +59,7 @@ const SHARED_KINDS = new Map<ResourceType<unknown>, Pick<InformerOptions<unknown
 ]);
 
 /** Returns the informers of one node: its own for its Node and its pods, and the `shared` ones for the kinds above. */
-export function informersOf(deps: BaseDeps & { client: ApiClient }, shared: InformerFactory): InformerFactory {
+export function createInformers(deps: BaseDeps & { client: ApiClient }, shared: InformerFactory): InformerFactory {
   const own = createInformerFactory({ ...deps, dropManagedFields: true });
   return {
     ...own,

@@ -1,4 +1,4 @@
-import { type HollowPool, hollowNodesOf, validateHollowPool } from "@flotilla/api/hollow.ts";
+import { type HollowPool, listHollowNodes, validateHollowPool } from "@flotilla/api/hollow.ts";
 import { mustParseCidr, raceTimeout, rangesOverlap } from "@flotilla/base";
 import { HollowNode, type HollowNodeDeps } from "./node.ts";
 
@@ -42,7 +42,9 @@ export class Fleet {
   apply({ pools, leaseDurationSeconds = LEASE_DURATION_SECONDS, ...faults }: DesiredNodes): void {
     validatePools(pools);
     const before = this.nodes;
-    this.nodes = new Map(pools.flatMap(hollowNodesOf).map((spec) => [spec.name, before.get(spec.name) ?? new HollowNode(this.deps, spec)]));
+    this.nodes = new Map(
+      pools.flatMap(listHollowNodes).map((spec) => [spec.name, before.get(spec.name) ?? new HollowNode(this.deps, spec)]),
+    );
     for (const [name, node] of before) if (!this.nodes.has(name) || leaseDurationSeconds !== this.leaseDurationSeconds) node.powerOff();
     this.leaseDurationSeconds = leaseDurationSeconds;
     const [down, paused, partitioned] = [new Set(faults.down), new Set(faults.paused), new Set(faults.partitioned)];

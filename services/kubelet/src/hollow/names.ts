@@ -1,5 +1,5 @@
 import { isApiError, Nodes } from "@flotilla/api";
-import { HOLLOW_LABEL, type HollowPool, hollowNodesOf } from "@flotilla/api/hollow.ts";
+import { HOLLOW_LABEL, type HollowPool, listHollowNodes } from "@flotilla/api/hollow.ts";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
@@ -11,7 +11,7 @@ const RETRY_MS = 500;
  * @throws Error if a name is taken, and ApiError if the user may not list nodes
  */
 export async function checkNamesAreFree(deps: { client: ApiClient; clock: Clock; log: Logger }, pool: HollowPool): Promise<void> {
-  const names = new Set(hollowNodesOf(pool).map(({ name }) => name));
+  const names = new Set(listHollowNodes(pool).map(({ name }) => name));
   for (let attempt = 1; names.size > 0; attempt++) {
     try {
       const { items } = await deps.client.list(Nodes, { labelSelector: `!${HOLLOW_LABEL}` });

@@ -7,7 +7,7 @@ import type { Runtime } from "../cri/runtime.ts";
 import { Kubelet } from "../kubelet.ts";
 import { parseTaint } from "../node/registration.ts";
 import { connectRuntime, type RuntimeTime, SimulatedRuntime, simulatedConfig } from "../simulated/index.ts";
-import { informersOf } from "./connections.ts";
+import { createInformers } from "./connections.ts";
 import { hollowContainers } from "./containers.ts";
 import { Boot, Gate } from "./gate.ts";
 import { hollowHost } from "./host.ts";
@@ -71,7 +71,7 @@ export class HollowNode {
     const { clock, enter, exited } = boot;
     const log = this.deps.logOf(name);
     const client = new Link({ client: this.deps.clientOf(name), random, log, window }, boot, this.network);
-    const informers = informersOf({ clock, random, log, client }, sharedInformers);
+    const informers = createInformers({ clock, random, log, client }, sharedInformers);
     const runtime = withoutDetails(connectRuntime({ enter, deliver: enter, exited }, this.runtime));
     const all = createEventRecorder({ client, clock, log }, { component: "kubelet", host: name });
     const recorder = this.deps.events === "all" ? all : onlyWarnings(all);

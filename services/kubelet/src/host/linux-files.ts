@@ -8,7 +8,7 @@ import { Checkpoint } from "../checkpoint.ts";
 import { linkLog, unlinkLogs } from "../containers/log-links.ts";
 import { variableInFile } from "../env/file.ts";
 import type { HostFiles } from "../files/host-files.ts";
-import { userNamespaceOf } from "../pods/user-ids.ts";
+import { buildUserNamespace } from "../pods/user-ids.ts";
 import { podDirectory } from "../volumes/plan.ts";
 import { openSubPath, prepareSubPath, subPathError } from "../volumes/sub-path.ts";
 import { type BindMount, mountSubPath } from "../volumes/sub-path-mount.ts";
@@ -22,7 +22,7 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
   streamLog,
   linkLog,
   checkpoint: (path) => new Checkpoint(path),
-  userNamespace: (pod) => userNamespaceOf(pod, join(root, "pods")),
+  userNamespace: (pod) => buildUserNamespace(pod, join(root, "pods")),
   read: (path) => unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(path, "utf8")) ?? "",
 
   async readTail(path, maxBytes) {

@@ -1,7 +1,7 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { Image } from "@flotilla/rpc/cri";
 import type { Runtime } from "../cri/runtime.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 
 /** How often the disk is checked, as upstream. */
 const PERIOD_MS = 300_000;
@@ -57,7 +57,7 @@ export class ImageGCManager {
         const dir = await this.deps.runtime.imageDirectory();
         await this.collect(await measure(dir ?? "/"));
       } catch (error) {
-        this.deps.log.warn("image garbage collection failed", { error: messageOf(error) });
+        this.deps.log.warn("image garbage collection failed", { error: formatError(error) });
       }
       await sleep(this.deps.clock, PERIOD_MS, signal);
     }

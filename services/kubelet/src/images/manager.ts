@@ -4,7 +4,7 @@ import { defaultPullPolicy, parseImageReference, withDefaultTag } from "@flotill
 import * as cri from "@flotilla/rpc/cri";
 import { KeyedBackoff } from "../actions/backoff.ts";
 import type { Runtime } from "../cri/runtime.ts";
-import { messageOf, runtimeMessageOf, StartError } from "../errors.ts";
+import { formatError, getRuntimeMessage, StartError } from "../errors.ts";
 import type { Pod } from "../pods/pod.ts";
 import { pullCredentials } from "./credentials.ts";
 import { pullFailure, whyInvalid } from "./failures.ts";
@@ -75,7 +75,7 @@ export class ImageManager {
     try {
       return await this.deps.runtime.imageStatus(image, request.runtimeHandler);
     } catch (error) {
-      const message = `Failed to inspect image "${name}": ${messageOf(error)}`;
+      const message = `Failed to inspect image "${name}": ${formatError(error)}`;
       request.emit("Warning", "InspectFailed", message);
       throw new StartError("ImageInspectError", message, { cause: error });
     }
@@ -99,7 +99,7 @@ export class ImageManager {
       if (request.signal.aborted) throw error;
       this.backoff.next(key, clock.now());
       this.failed.set(key, clock.now());
-      const runtimeMessage = runtimeMessageOf(error);
+      const runtimeMessage = getRuntimeMessage(error);
       const { reason, message } = pullFailure(image, runtimeMessage);
       this.failures.set(key, `${reason}: ${message}`);
       request.emit("Warning", "Failed", `Failed to pull image "${name}": ${runtimeMessage}`);
@@ -112,7 +112,7 @@ export class ImageManager {
     const found = (await this.inspect(image, request)) ?? cri.Image.create({ id: image });
     const present = await this.deps.runtime.listImages().then(
       (images) => new Set([found.id, ...images.map(({ id }) => id)]),
-      (error) => void this.deps.log.warn("could not list images", { error: messageOf(error) }),
+      (error) => void this.deps.log.warn("could not list images", { error: formatError(error) }),
     );
     this.records.pulled(found.id, repositoryOf(image), auth, present);
     request.emit(

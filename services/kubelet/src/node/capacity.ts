@@ -20,7 +20,7 @@ export function machineCapacity(host: HostResources, settings: { maxPods: number
 }
 
 /** Returns the resources that pods can request: the capacity without what is reserved for the system. */
-export function allocatableOf(capacity: ResourceList, reserved: readonly ResourceList[]): ResourceList {
+export function computeAllocatable(capacity: ResourceList, reserved: readonly ResourceList[]): ResourceList {
   const left = Object.entries(capacity).map(([name, amount]) => {
     const kept = reserved.map((list) => list[name]).filter((text) => text !== undefined);
     return [name, kept.length === 0 ? amount : subtract(name, amount, kept)];

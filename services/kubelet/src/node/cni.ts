@@ -1,6 +1,6 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { familyOf, undefinedIfMissing } from "@flotilla/base";
+import { getIpFamily, undefinedIfMissing } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
 
 const FILE = "10-flotilla.conflist";
@@ -20,7 +20,7 @@ export function cniConfig(podCIDRs: readonly string[], ipamDirectory: string, ho
         ipam: {
           type: "host-local",
           ranges: podCIDRs.map((subnet) => [{ subnet }]),
-          routes: podCIDRs.map((subnet) => ({ dst: familyOf(subnet) === "IPv6" ? "::/0" : "0.0.0.0/0" })),
+          routes: podCIDRs.map((subnet) => ({ dst: getIpFamily(subnet) === "IPv6" ? "::/0" : "0.0.0.0/0" })),
           // Several nodes may share a file system, so each has a separate IPAM directory.
           dataDir: ipamDirectory,
         },

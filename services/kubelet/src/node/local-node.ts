@@ -2,9 +2,9 @@ import type { Node, ResourceList } from "@flotilla/api";
 import { addressAt, parseCidr } from "@flotilla/base";
 import type { KubeletConfig } from "../config.ts";
 import { evictionReserve } from "../eviction/thresholds.ts";
-import { allocatableOf, type HostResources, machineCapacity } from "./capacity.ts";
+import { computeAllocatable, type HostResources, machineCapacity } from "./capacity.ts";
 import { type NodeIdentity, newNode } from "./registration.ts";
-import { podCIDRsOf } from "./routes.ts";
+import { getPodCIDRs } from "./routes.ts";
 import type { MachineInfo } from "./status.ts";
 
 type Settings = Pick<
@@ -65,12 +65,12 @@ export class LocalNode {
   /** Returns the addresses at which this node is reached. Those in the pod network are known once the node has a pod CIDR. */
   addresses(): readonly string[] {
     const { nodeIPs, reachedByPodNetwork } = this.settings;
-    const podCIDRs = reachedByPodNetwork && this.object ? podCIDRsOf(this.object) : [];
+    const podCIDRs = reachedByPodNetwork && this.object ? getPodCIDRs(this.object) : [];
     return podCIDRs.length > 0 ? podCIDRs.map((cidr) => addressAt(parseCidr(cidr)!, 0)) : nodeIPs;
   }
 
   /** Returns the resources that pods can request. Resources that others have added to the node come from its status. */
   allocatable(): ResourceList {
-    return { ...this.object?.status?.allocatable, ...allocatableOf(this.capacity, this.reserved) };
+    return { ...this.object?.status?.allocatable, ...computeAllocatable(this.capacity, this.reserved) };
   }
 }

@@ -1,16 +1,16 @@
 import { readFile, writeFile } from "node:fs/promises";
 import type { Node } from "@flotilla/api";
-import { familyOf, type IpFamily, type Logger } from "@flotilla/base";
+import { getIpFamily, type IpFamily, type Logger } from "@flotilla/base";
 import type { Exec } from "../exec.ts";
 import { cniConfig, writeCniConfig } from "./cni.ts";
 import {
   desiredRoutes,
   equalRoutes,
+  getPodCIDRs,
   type PodRoute,
   parseKernelIPv6Routes,
   parseKernelRoutes,
   parseRoutes,
-  podCIDRsOf,
   ROUTE_PROTOCOL,
   routeChanges,
   SET_ROUTES,
@@ -50,14 +50,14 @@ export class PodNetwork {
 
   /** Whether the network is already configured for this node's pod CIDRs, or the node has none yet. */
   serves(localNode: Node): boolean {
-    const podCIDRs = podCIDRsOf(localNode);
+    const podCIDRs = getPodCIDRs(localNode);
     return podCIDRs.length === 0 || !this.settings.cniDirectory || (this.missing === undefined && this.podCIDRs.join() === podCIDRs.join());
   }
 
   /** Changes the network. Resolves when this is done. Errors are logged and don't reject. */
   update(change: { nodes?: readonly Node[]; localNode?: Node; podCIDRs?: readonly string[]; hostPorts?: boolean }): Promise<void> {
     this.nodes = change.nodes ?? this.nodes;
-    this.podCIDRs = change.localNode ? podCIDRsOf(change.localNode) : (change.podCIDRs ?? this.podCIDRs);
+    this.podCIDRs = change.localNode ? getPodCIDRs(change.localNode) : (change.podCIDRs ?? this.podCIDRs);
     this.hostPorts = change.hostPorts ?? this.hostPorts;
     if (this.running) {
       this.again = true;
@@ -94,7 +94,7 @@ export class PodNetwork {
    */
   private async route(): Promise<void> {
     const desired = desiredRoutes(this.nodes, this.settings.nodeName);
-    const families = new Set(["IPv4" as const, ...desired.map(({ cidr }) => familyOf(cidr))]);
+    const families = new Set(["IPv4" as const, ...desired.map(({ cidr }) => getIpFamily(cidr))]);
     const installed = this.routes ?? (await this.listRoutes(families));
     this.routes = undefined; // if one of the next steps fails, the routes have to be read again
     const kernel = [

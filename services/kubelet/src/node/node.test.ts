@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Node } from "@flotilla/api";
-import { allocatableOf, machineCapacity } from "./capacity.ts";
+import { computeAllocatable, machineCapacity } from "./capacity.ts";
 import { cniConfig } from "./cni.ts";
 import { parseTaint } from "./registration.ts";
 import { desiredRoutes, parseKernelRoutes, parseRoutes, routeChanges } from "./routes.ts";
@@ -51,7 +51,7 @@ test("capacity can be overridden, and reserved amounts of any resource aren't al
   const host = { cpus: 4, memoryBytes: 8 * 2 ** 30, diskBytes: 2 ** 30 };
   const capacity = machineCapacity(host, { maxPods: 110, override: { cpu: "2", "example.com/gpu": "4" } });
   assert.deepEqual([capacity["cpu"], capacity["memory"], capacity["pods"]], ["2", "8388608Ki", "110"]);
-  const left = allocatableOf(capacity, [{ cpu: "200m", memory: "1Gi", "example.com/gpu": "1" }, { cpu: "300m" }]);
+  const left = computeAllocatable(capacity, [{ cpu: "200m", memory: "1Gi", "example.com/gpu": "1" }, { cpu: "300m" }]);
   assert.deepEqual([left["cpu"], left["memory"], left["example.com/gpu"], left["pods"]], ["1500m", "7340032Ki", "3", "110"]);
 });
 

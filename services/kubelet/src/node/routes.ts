@@ -1,5 +1,5 @@
 import type { Node } from "@flotilla/api";
-import { familyOf, formatIp } from "@flotilla/base";
+import { formatIp, getIpFamily } from "@flotilla/base";
 
 export interface PodRoute {
   cidr: string;
@@ -12,15 +12,15 @@ export function desiredRoutes(nodes: readonly Node[], self: string): PodRoute[] 
     .filter((node) => node.metadata.name !== self && !node.metadata.deletionTimestamp)
     .flatMap((node) => {
       const addresses = (node.status?.addresses ?? []).filter((a) => a.type === "InternalIP").map((a) => a.address);
-      return podCIDRsOf(node).flatMap((cidr) => {
-        const via = addresses.find((address) => familyOf(address) === familyOf(cidr));
+      return getPodCIDRs(node).flatMap((cidr) => {
+        const via = addresses.find((address) => getIpFamily(address) === getIpFamily(cidr));
         return via ? [{ cidr, via }] : [];
       });
     });
 }
 
 /** Returns a node's pod CIDRs: one, or one per IP family. */
-export const podCIDRsOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
+export const getPodCIDRs = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
 
 /** The routing protocol number that marks the kubelet's routes. */
 export const ROUTE_PROTOCOL = "213";

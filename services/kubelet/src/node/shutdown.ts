@@ -1,6 +1,6 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ShutdownStep } from "../config.ts";
-import { describePod, gracePeriodOf, isStaticPod, type Pod } from "../pods/pod.ts";
+import { describePod, getGracePeriod, isStaticPod, type Pod } from "../pods/pod.ts";
 import type { PodWorkers } from "../worker/pod-workers.ts";
 
 /** The lowest priority of critical pods, as upstream. */
@@ -31,7 +31,7 @@ export function shutdownSteps(totalMs: number, criticalMs: number, byPriority: R
 }
 
 /** Returns the step in which a pod is terminated. */
-export function stepOf(pod: Pod, steps: readonly ShutdownStep[]): ShutdownStep {
+export function getStep(pod: Pod, steps: readonly ShutdownStep[]): ShutdownStep {
   return steps.findLast(({ priority }) => priority <= (pod.spec?.priority ?? 0)) ?? steps[0]!;
 }
 
@@ -58,10 +58,10 @@ export class NodeShutdownManager {
     const { clock, log, workers } = this.deps;
     const all = workers.running().filter(({ pod }) => !isStaticPod(pod));
     for (const step of this.steps) {
-      const inStep = all.filter(({ pod }) => stepOf(pod, this.steps) === step);
+      const inStep = all.filter(({ pod }) => getStep(pod, this.steps) === step);
       for (const worker of inStep) {
         log.info("terminating pod for node shutdown", { pod: describePod(worker.pod), limitSeconds: step.periodSeconds });
-        worker.terminate(Math.min(gracePeriodOf(worker.pod), step.periodSeconds), {
+        worker.terminate(Math.min(getGracePeriod(worker.pod), step.periodSeconds), {
           reason: "Terminated",
           message: MESSAGE,
           disruption: MESSAGE,

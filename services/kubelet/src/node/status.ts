@@ -10,7 +10,7 @@ import { canonicalQuantity } from "@flotilla/api/quantity.ts";
 import { GIT_VERSION, rfc3339 } from "@flotilla/base";
 import type { RuntimeHandler } from "@flotilla/rpc/cri";
 import { isExtendedResource } from "../pods/quantity.ts";
-import { allocatableOf } from "./capacity.ts";
+import { computeAllocatable } from "./capacity.ts";
 
 export interface MachineInfo {
   hostname: string;
@@ -86,7 +86,7 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
   return {
     addresses: [...report.nodeIPs.map((address) => ({ type: "InternalIP", address })), { type: "Hostname", address: machineInfo.hostname }],
     capacity,
-    allocatable: { ...allocatableOf(capacity, report.reserved), ...report.devices.allocatable },
+    allocatable: { ...computeAllocatable(capacity, report.reserved), ...report.devices.allocatable },
     conditions: [...(before?.conditions ?? []).filter((c) => !kubeletTypes.has(c.type)), ...conditions],
     daemonEndpoints: { kubeletEndpoint: { Port: report.port } },
     images: report.images,

@@ -10,7 +10,7 @@ import { CsiDrivers } from "../csi/drivers.ts";
 import { VolumeExpansion } from "../csi/expansion.ts";
 import { syncVolumeLimits } from "../csi/volume-limits.ts";
 import { CsiVolumes } from "../csi/volumes.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { DraManager } from "../resource-claims/manager.ts";
 import { PluginManager } from "./plugin-manager.ts";
 
@@ -66,7 +66,7 @@ export function createNodePlugins(
   const unstage = async (signal: AbortSignal) => {
     while (!signal.aborted) {
       await sleep(clock, UNSTAGE_MS, signal);
-      await volumes.unstageUnused().catch((error) => log.warn("unused volumes stay staged", { error: messageOf(error) }));
+      await volumes.unstageUnused().catch((error) => log.warn("unused volumes stay staged", { error: formatError(error) }));
     }
   };
   return {
@@ -77,7 +77,7 @@ export function createNodePlugins(
       void unstage(signal);
       // CSINode needs the Node object as its owner, which may not exist yet.
       while (!signal.aborted) {
-        const why = await writer.ensure().then(() => undefined, messageOf);
+        const why = await writer.ensure().then(() => undefined, formatError);
         if (why === undefined) break;
         log.debug("CSINode not written", { why });
         await sleep(clock, RETRY_MS, signal);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Clock, hasErrorCode, type Logger, sleep } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
 import { type PluginInfo, RegistrationService } from "@flotilla/rpc/plugin-registration";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { DirectoryWatcher } from "../files/directory-watcher.ts";
 import { onHost, onNode } from "../volumes/host-path.ts";
 
@@ -65,7 +65,7 @@ export class PluginManager {
       found = listSockets(this.dir);
     } catch (error) {
       // The plugins stay registered, since this error doesn't imply that they have exited.
-      return this.deps.log.warn("could not list plugin sockets", { error: messageOf(error) });
+      return this.deps.log.warn("could not list plugin sockets", { error: formatError(error) });
     }
     const { sockets: existing, hasSubdirectories } = found;
     this.hasSubdirectories = hasSubdirectories;
@@ -82,7 +82,7 @@ export class PluginManager {
     const limit = { timeoutMs: CALL_TIMEOUT_MS };
     try {
       const info = await channel.call(RegistrationService.getInfo, {}, limit);
-      const error = await this.register(socket, info).then(() => "", messageOf);
+      const error = await this.register(socket, info).then(() => "", formatError);
       await channel.call(RegistrationService.notifyRegistrationStatus, { pluginRegistered: error === "", error }, limit);
       if (error) throw new Error(error);
       this.failed.delete(socket);
@@ -91,7 +91,7 @@ export class PluginManager {
       // A crashed driver may leave its socket behind, so retries use exponential backoff.
       const tries = (before?.tries ?? 0) + 1;
       this.failed.set(socket, { tries, retryAtMs: clock.monotonic() + Math.min(POLL_INTERVAL_MS * 2 ** tries, MAX_RETRY_MS) });
-      log.warn("plugin not registered", { socket, why: messageOf(error) });
+      log.warn("plugin not registered", { socket, why: formatError(error) });
     } finally {
       channel.close();
     }
@@ -120,7 +120,7 @@ export class PluginManager {
       return this.registerPlugin(previous);
     }
     await this.types[type]!.onDeregistered(name).catch((error) =>
-      this.deps.log.warn("could not deregister plugin", { type, name, why: messageOf(error) }),
+      this.deps.log.warn("could not deregister plugin", { type, name, why: formatError(error) }),
     );
   }
 }

@@ -53,7 +53,7 @@ export const allStatuses = ({ containerStatuses, initContainerStatuses, ephemera
 ];
 
 /** Returns the field path of a container for events, such as spec.containers{name}. */
-export function fieldPathOf(pod: Pod, container: Container): string {
+export function formatFieldPath(pod: Pod, container: Container): string {
   const named = (list: readonly Container[]) => list.some((c) => c.name === container.name);
   const list = named(initContainers(pod)) ? "initContainers" : named(ephemeralContainers(pod)) ? "ephemeralContainers" : "containers";
   return `spec.${list}{${container.name}}`;
@@ -64,7 +64,7 @@ export const claimedResources = ({ status }: Pod): ReadonlySet<string> =>
   new Set(status?.extendedResourceClaimStatus?.requestMappings.map(({ resourceName }) => resourceName));
 
 /** Returns the pod's termination grace period in seconds. The deletion's grace period overrides that of the spec. */
-export function gracePeriodOf(pod: Pod): number {
+export function getGracePeriod(pod: Pod): number {
   const requestedSeconds = pod.metadata.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS;
   return Math.max(Number(requestedSeconds), 1);
 }

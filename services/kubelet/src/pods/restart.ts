@@ -8,7 +8,7 @@ export type RestartPolicy = "Always" | "OnFailure" | "Never";
  * Returns the effective restart policy of a container, which defaults to that of the pod. An init container that has succeeded is never
  * restarted.
  */
-export function restartPolicyOf(pod: Pod, container: Container): RestartPolicy {
+export function getRestartPolicy(pod: Pod, container: Container): RestartPolicy {
   if (ephemeralContainers(pod).includes(container)) return "Never";
   if (container.restartPolicy) return container.restartPolicy as RestartPolicy;
   const policy = (pod.spec?.restartPolicy ?? "Always") as RestartPolicy;
@@ -29,7 +29,7 @@ function ruleFor({ restartPolicyRules = [] }: Container, exitCode: number): stri
 /** Whether a container that exited with this code is restarted. */
 export function restartsAfter(pod: Pod, container: Container, exitCode: number): boolean {
   if (ruleFor(container, exitCode)) return true;
-  const policy = restartPolicyOf(pod, container);
+  const policy = getRestartPolicy(pod, container);
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
 }
 

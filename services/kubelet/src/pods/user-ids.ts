@@ -19,7 +19,7 @@ interface Mappings {
  * directory, in upstream's format, so it is stable while the pod exists and free afterwards.
  * @param root the parent of all pod directories
  */
-export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.UserNamespace | undefined {
+export function buildUserNamespace({ metadata, spec }: Pod, root: string): cri.UserNamespace | undefined {
   if (spec?.hostUsers !== false) return undefined;
   const podDir = join(root, metadata.uid);
   const known = read(podDir);

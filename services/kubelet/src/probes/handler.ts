@@ -2,7 +2,7 @@ import type { Container } from "@flotilla/api";
 import { joinHostPort } from "@flotilla/base";
 import type { Runtime } from "../cri/runtime.ts";
 import { expand } from "../env/expand.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { type HttpTarget, httpTarget, resolvePort, unknownPortMessage } from "./targets.ts";
 import type { ProbeSpec } from "./thresholds.ts";
 
@@ -133,6 +133,6 @@ async function runOnce(
     if (type === "exec" && (code === UNAVAILABLE || code === CANCELLED)) return undefined;
     if (type === "exec" && code === DEADLINE_EXCEEDED)
       return failure(`command timed out: ${JSON.stringify(spec.exec!.command?.join(" "))} timed out after ${timeoutMs / 1000}s`);
-    return { ...failure(messageOf(error)), ...(type === "exec" ? { unknown: true } : {}) };
+    return { ...failure(formatError(error)), ...(type === "exec" ? { unknown: true } : {}) };
   }
 }

@@ -4,7 +4,7 @@ import type { ProbeResults } from "../actions/compute.ts";
 import type { Pod } from "../pods/pod.ts";
 import { type ProbeClient, runProbe } from "./handler.ts";
 import { runWithStarvationRetry, type StarvationRetryDeps } from "./starvation-retry.ts";
-import { initialState, type ProbeKind, type ProbeSpec, type ProbeState, probeOf, schedule, step } from "./thresholds.ts";
+import { getProbe, initialState, type ProbeKind, type ProbeSpec, type ProbeState, schedule, step } from "./thresholds.ts";
 
 const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
 
@@ -80,7 +80,7 @@ export class ProbeManager implements ProbeResults {
   add(pod: Pod, container: Container, containerId: string, podIP: string, startedAtMs: number, before: PreviousStatus = {}): void {
     if (this.closed || this.probed.has(containerId)) return;
     const workers = KINDS.flatMap((kind) => {
-      const spec = probeOf(container, kind);
+      const spec = getProbe(container, kind);
       if (!spec) return [];
       const state = initialState(kind);
       if (before.ready || (before.started && kind === "startup")) state.result = true;

@@ -32,6 +32,6 @@ export function schedule(spec: ProbeSpec): { initialMs: number; periodMs: number
   };
 }
 
-export function probeOf(container: Container, kind: ProbeKind): ProbeSpec | undefined {
+export function getProbe(container: Container, kind: ProbeKind): ProbeSpec | undefined {
   return kind === "startup" ? container.startupProbe : kind === "liveness" ? container.livenessProbe : container.readinessProbe;
 }

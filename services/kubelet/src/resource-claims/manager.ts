@@ -4,7 +4,7 @@ import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Claim, Device } from "@flotilla/rpc/dra";
 import { Checkpoint } from "../checkpoint.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { describePod, type Pod } from "../pods/pod.ts";
 import { ClaimDriver } from "./driver.ts";
 import { DeviceHealth } from "./health.ts";
@@ -85,7 +85,7 @@ export class DraManager {
     try {
       await this.deps.client.deleteCollection(ResourceSlices, { fieldSelector });
     } catch (error) {
-      this.deps.log.warn("could not wipe the ResourceSlices of a deregistered driver", { driver, why: messageOf(error) });
+      this.deps.log.warn("could not wipe the ResourceSlices of a deregistered driver", { driver, why: formatError(error) });
       if (!this.drivers.has(driver)) this.scheduleWipe(driver);
     }
   }

@@ -25,7 +25,7 @@ const SUBRESOURCES: [path: string, subresources: readonly string[]][] = [
   ["/flagz", ["flagz", "proxy"]],
 ];
 
-export function attributesOf(method: string, path: string): NodeAttributes {
+export function buildNodeAttributes(method: string, path: string): NodeAttributes {
   const found = SUBRESOURCES.find(([start]) => path === start || path.startsWith(`${start}/`));
   return { verb: VERBS[method] ?? "", subresources: found?.[1] ?? ["proxy"] };
 }

@@ -2,8 +2,8 @@ import type { IncomingMessage } from "node:http";
 import { type ApiClient, createAuthenticator, createAuthorizer, type User } from "@flotilla/client";
 import type { BaseDeps } from "@flotilla/process";
 import type { KubeletConfig } from "../config.ts";
-import { messageOf } from "../errors.ts";
-import { attributesOf, type NodeAttributes } from "./attributes.ts";
+import { formatError } from "../errors.ts";
+import { buildNodeAttributes, type NodeAttributes } from "./attributes.ts";
 import { HttpError } from "./http.ts";
 
 /** Authenticates and authorizes a request. @throws HttpError if either fails */
@@ -24,13 +24,13 @@ export function createAuthFilter(
   };
   return async (request, path) => {
     const user = await authenticate(request).catch((error) => {
-      log.warn("could not authenticate a request", { error: messageOf(error) });
+      log.warn("could not authenticate a request", { error: formatError(error) });
       return undefined;
     });
     if (!user) throw new HttpError(401, "Unauthorized");
-    const attributes = attributesOf(request.method ?? "GET", path);
+    const attributes = buildNodeAttributes(request.method ?? "GET", path);
     const allowed = await authorize(user, attributes).catch((error) => {
-      log.warn("could not authorize a request", { user: user.name, error: messageOf(error) });
+      log.warn("could not authorize a request", { user: user.name, error: formatError(error) });
       throw new HttpError(500, `Authorization error (${describe(user, attributes)})`, { cause: error });
     });
     if (!allowed) throw new HttpError(403, `Forbidden (${describe(user, attributes)})`);

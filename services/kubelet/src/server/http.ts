@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { ApiError } from "@flotilla/api";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 
 /** A request to the kubelet that was authorized. */
 export interface HandlerRequest {
@@ -33,7 +33,7 @@ export class HttpError extends Error {
 export function errorResponse(error: unknown): { code: number; text: string } {
   if (error instanceof HttpError) return { code: error.code, text: error.message };
   if (error instanceof ApiError) return { code: error.status.code ?? 500, text: error.message };
-  return { code: 500, text: messageOf(error) };
+  return { code: 500, text: formatError(error) };
 }
 
 export const TEXT = "text/plain; charset=utf-8";

@@ -1,5 +1,5 @@
 import { sleep } from "@flotilla/base";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import type { WorkerDeps } from "../worker/deps.ts";
 import type { PodWorkers } from "../worker/pod-workers.ts";
 import type { PodConfig } from "./pod-config.ts";
@@ -33,7 +33,7 @@ export async function runHousekeeping(
       await cleanupOrphanedPodDirs(workerDeps, workers);
       await sources.deleteOrphanedMirrorPods();
     } catch (error) {
-      workerDeps.log.warn("housekeeping failed", { error: messageOf(error) });
+      workerDeps.log.warn("housekeeping failed", { error: formatError(error) });
     }
   }
 }
@@ -53,6 +53,6 @@ async function cleanupOrphanedPodDirs(workerDeps: HousekeepingDeps["workerDeps"]
     // A volume that is still mounted must not keep the directories of other pods from being removed.
     await workerDeps.volumes
       .remove(uid)
-      .catch((error) => workerDeps.log.warn("could not remove a pod's directory", { uid, error: messageOf(error) }));
+      .catch((error) => workerDeps.log.warn("could not remove a pod's directory", { uid, error: formatError(error) }));
   }
 }

@@ -1,7 +1,7 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Emitters } from "../emitters.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import type { LocalNode } from "../node/local-node.ts";
 import { isStaticPod, type Pod } from "../pods/pod.ts";
 import { reconcileMirror, removeMirror } from "./mirror.ts";
@@ -38,7 +38,7 @@ export class MirrorClient {
     if (!isStaticPod(pod) || !podManager.api?.hasSynced()) return;
     const deps = { client, mirror: (p: Pod) => podManager.mirror(p), node: () => node.object };
     void reconcileMirror(deps, pod).catch(async (error) => {
-      log.debug("could not reconcile mirror pod", { error: messageOf(error) });
+      log.debug("could not reconcile mirror pod", { error: formatError(error) });
       await sleep(clock, RETRY_MS, this.shutdown);
       emitters.pod.send(pod.metadata.uid);
     });
@@ -49,6 +49,6 @@ export class MirrorClient {
     const { log, client, podManager } = this.deps;
     const mirror = isStaticPod(pod) ? podManager.mirror(pod) : undefined;
     if (!mirror || mirror.metadata.annotations?.["kubernetes.io/config.hash"] !== pod.metadata.uid) return;
-    void removeMirror(client, mirror).catch((error) => log.warn("could not delete mirror pod", { error: messageOf(error) }));
+    void removeMirror(client, mirror).catch((error) => log.warn("could not delete mirror pod", { error: formatError(error) }));
   }
 }

@@ -3,7 +3,7 @@ import type { ApiClient } from "@flotilla/client";
 import { HASH_ANNOTATION, MIRROR_ANNOTATION, type Pod } from "../pods/pod.ts";
 
 /** Returns the mirror pod for a static pod, which makes it visible in the cluster. */
-export function mirrorOf(pod: Pod, node: Node): ApiPod {
+export function buildMirrorPod(pod: Pod, node: Node): ApiPod {
   const { uid, ...metadata } = pod.metadata;
   return {
     apiVersion: "v1",
@@ -34,7 +34,7 @@ export async function reconcileMirror(deps: MirrorDeps, pod: Pod): Promise<void>
     await removeMirror(deps.client, existing);
   }
   try {
-    await deps.client.create(Pods, mirrorOf(pod, node));
+    await deps.client.create(Pods, buildMirrorPod(pod, node));
   } catch (error) {
     if (!isAlreadyExists(error)) throw error;
   }

@@ -1,11 +1,11 @@
 import type { Node } from "@flotilla/api";
 import { type Clock, sleep, withTimeout } from "@flotilla/base";
-import { type AdmissionContext, admit, otherActivePods, shortagesOf } from "../admission/admission.ts";
+import { type AdmissionContext, admit, findShortages, otherActivePods } from "../admission/admission.ts";
 import { needsHostPorts } from "../admission/host-ports.ts";
 import { getPodsToPreempt } from "../admission/preemption.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
 import type { NodeNetwork } from "../node/network.ts";
-import { gracePeriodOf, isCritical, type Pod, podKey } from "../pods/pod.ts";
+import { getGracePeriod, isCritical, type Pod, podKey } from "../pods/pod.ts";
 import type { PodFailure } from "../status/generate.ts";
 import type { EventSink } from "../worker/deps.ts";
 import type { PodWorkers } from "../worker/pod-workers.ts";
@@ -96,7 +96,7 @@ export class PodAdmitter {
    */
   private preemptFor(pod: Pod, all: readonly Pod[]): [PodFailure] | [undefined, Promise<unknown> | undefined] {
     const others = otherActivePods(pod, all);
-    const shortages = shortagesOf(pod, others, this.deps.host());
+    const shortages = findShortages(pod, others, this.deps.host());
     if (shortages.length === 0) return [undefined, undefined];
     const victims = getPodsToPreempt(pod, others, shortages);
     if (!victims) {
@@ -122,7 +122,7 @@ export class PodAdmitter {
       this.deps.workers.update(pod);
     } else if (worker.phase.kind !== "syncing") return;
     this.deps.events.emit(pod, "Warning", failure.reason, failure.message);
-    this.deps.workers.get(pod.metadata.uid)?.terminate(gracePeriodOf(pod), failure);
+    this.deps.workers.get(pod.metadata.uid)?.terminate(getGracePeriod(pod), failure);
   }
 
   private async waitForTermination(pod: Pod): Promise<void> {

@@ -3,7 +3,7 @@ import type { ApiClient } from "@flotilla/client";
 import { needsHostPorts } from "../admission/host-ports.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
 import type { Devices } from "../devices/manager.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import type { NodeNetwork } from "../node/network.ts";
 import { describePod, type Pod } from "../pods/pod.ts";
 import type { StatusManager } from "../status/status-manager.ts";
@@ -60,7 +60,7 @@ async function allocateDevices({ podCache, devices, podManager, events }: PodCal
   if (podCache.peek(pod.metadata.uid)) return;
   const active = podManager.allSourcesReady() ? new Set(workers.active().map((w) => w.pod.metadata.uid)) : undefined;
   await devices.allocate(pod, active).catch((error) => {
-    const message = `Allocate failed due to ${messageOf(error)}, which is unexpected`;
+    const message = `Allocate failed due to ${formatError(error)}, which is unexpected`;
     rejectPod({ events, workers }, pod, { reason: "UnexpectedAdmissionError", message });
   });
 }

@@ -2,7 +2,7 @@ import type { Int64 } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { isStaticPodUid } from "@flotilla/cri/host-access.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { HASH_ANNOTATION, isMirrorPod, type Pod, podKey } from "../pods/pod.ts";
 import type { PodWorkers } from "../worker/pod-workers.ts";
 import { podChanged } from "./changes.ts";
@@ -95,7 +95,7 @@ export class PodConfig {
     for (const pod of podManager.api.lister.list()) {
       if (!isMirrorPod(pod) || desired.has(podKey(pod))) continue;
       await removeMirror(client, pod).catch((error) =>
-        log.warn("could not delete mirror pod", { pod: podKey(pod), error: messageOf(error) }),
+        log.warn("could not delete mirror pod", { pod: podKey(pod), error: formatError(error) }),
       );
     }
   }

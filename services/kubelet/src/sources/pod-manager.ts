@@ -3,7 +3,7 @@ import type { Informer } from "@flotilla/client";
 import { HASH_ANNOTATION, isMirrorPod, isStaticPod, type Pod } from "../pods/pod.ts";
 
 /** Returns the selector for an informer with the pods of this node. */
-export const podsOf = (nodeName: string) => ({ fieldSelector: `spec.nodeName=${nodeName}` });
+export const selectNodePods = (nodeName: string) => ({ fieldSelector: `spec.nodeName=${nodeName}` });
 
 /** Holds the desired pods of this node: the static pods, and those bound to it in the API server. */
 export class PodManager {

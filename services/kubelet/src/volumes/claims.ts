@@ -48,7 +48,7 @@ export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSourc
 }
 
 /** Returns the group that pods need to use a volume's files, if its annotation names one. A value that isn't a number is ignored. */
-export function groupOf(volume: PersistentVolume | undefined): number | undefined {
+export function getVolumeGid(volume: PersistentVolume | undefined): number | undefined {
   const text = volume?.metadata.annotations?.["pv.beta.kubernetes.io/gid"] ?? "";
   return /^\+?\d+$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 }

@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import type { Container } from "@flotilla/api";
 import { type Clock, ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
 import { countMountsAt, mountsIn } from "@flotilla/process/mount-table.ts";
-import { messageOf, StartError } from "../errors.ts";
+import { formatError, StartError } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 import type { VolumeMount } from "../files/host-files.ts";
 import type { Pod } from "../pods/pod.ts";
@@ -75,7 +75,7 @@ export class FaultFs {
       await this.start(directory, mustCheck ? source : await realpath(source), normalize(mount.mountPath));
       return target;
     } catch (error) {
-      const message = `failed to prepare volume "${mount.name}" for disk faults: ${messageOf(error)}`;
+      const message = `failed to prepare volume "${mount.name}" for disk faults: ${formatError(error)}`;
       throw new StartError("CreateContainerConfigError", message, { cause: error });
     }
   }

@@ -1,7 +1,7 @@
 import type { ConfigMap, Secret } from "@flotilla/api";
 import { availableTo, fieldValue, type PodAddresses, resourceValue } from "../env/fields.ts";
 import type { ObjectSource } from "../env/resolve.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { ephemeralContainers, initContainers, mainContainers, type Pod, type Volume } from "../pods/pod.ts";
 import type { FileEntry } from "./atomic-writer.ts";
 import { safeRelative } from "./plan.ts";
@@ -35,7 +35,7 @@ export async function volumeFiles(pod: Pod, volume: Volume, sources: FileSources
     for (const source of volume.projected?.sources ?? []) {
       await addProjection(files, pod, source, volume.projected?.defaultMode, sources).catch((error) => errors.push(error));
     }
-    if (errors.length > 0) throw errors.length === 1 ? errors[0] : new Error(`[${errors.map(messageOf).join(", ")}]`);
+    if (errors.length > 0) throw errors.length === 1 ? errors[0] : new Error(`[${errors.map(formatError).join(", ")}]`);
   }
   return files;
 }

@@ -4,7 +4,7 @@ import { dirname, join, normalize } from "node:path";
 import { ignoreErrorCodes } from "@flotilla/base";
 
 /** Returns the node path of the innermost mount that contains a path on this node. */
-export function mountOf(mounts: Readonly<Record<string, string>>, path: string): string | undefined {
+export function findMount(mounts: Readonly<Record<string, string>>, path: string): string | undefined {
   const clean = normalize(path);
   const containsPath = (mount: string) => clean === mount || clean.startsWith(`${mount}/`);
   const [innermost] = Object.keys(mounts)
@@ -15,7 +15,7 @@ export function mountOf(mounts: Readonly<Record<string, string>>, path: string):
 
 /** Translates a path on this node to the path on its host. */
 export function onHost(mounts: Readonly<Record<string, string>>, path: string): string {
-  const mount = mountOf(mounts, path);
+  const mount = findMount(mounts, path);
   return mount === undefined ? path : join(mounts[mount]!, normalize(path).slice(mount.length));
 }
 

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Mutex } from "@flotilla/base";
-import { createImage, growImage, loopDeviceOf, mkfs, mountImage, VOLUME_IMAGE } from "@flotilla/linux/disk-image.ts";
+import { createImage, findLoopDevice, growImage, mkfs, mountImage, VOLUME_IMAGE } from "@flotilla/linux/disk-image.ts";
 import { countMountsAt } from "@flotilla/process/mount-table.ts";
 import { Code, RpcError } from "@flotilla/rpc";
 import type { Exec } from "../exec.ts";
@@ -47,7 +47,7 @@ export function expandImageBacked(exec: Exec, volume: ImageBackedVolume): Promis
   const image = imageOf(volume);
   return imageMutex.runExclusive(async () => {
     if (!existsSync(image)) return;
-    if (!canResizeOnline() && (await loopDeviceOf(exec, image))) {
+    if (!canResizeOnline() && (await findLoopDevice(exec, image))) {
       throw new RpcError(Code.FAILED_PRECONDITION, "without CAP_SYS_RESOURCE, a volume can't grow while it is in use; recreate its pods");
     }
     await growImage(exec, image, volume.sizeBytes);

@@ -7,14 +7,14 @@ import { mountsIn, mountsThatPropagate } from "@flotilla/process/mount-table.ts"
 import type { VolumeExpansion } from "../csi/expansion.ts";
 import { csiVolumeSpec } from "../csi/requests.ts";
 import type { CsiVolumes } from "../csi/volumes.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 import type { Pod, Volume } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import type { ResolvedVolume } from "./claims.ts";
 import { volumeFiles } from "./files.ts";
 import { requireConfinedVolume } from "./host-access.ts";
-import { blockDevice, mountOf, onHost, prepareHostPath } from "./host-path.ts";
+import { blockDevice, findMount, onHost, prepareHostPath } from "./host-path.ts";
 import { expandImageBacked, mountImageBacked } from "./image-backed.ts";
 import { ensureTmpfs, type MountTmpfs, tmpfsMounter } from "./in-memory.ts";
 import { expandLocal, mountLocal } from "./local.ts";
@@ -57,7 +57,7 @@ export class LinuxMounter implements VolumeMounter {
   isOnReadOnlyMount(pod: Pod, volume: Volume): boolean {
     const plan = planVolume(this.root, pod, volume);
     if (plan.kind !== "hostPath" && plan.kind !== "local") return false;
-    const mount = mountOf(this.hostPathMounts, plan.kind === "local" ? plan.source : plan.path);
+    const mount = findMount(this.hostPathMounts, plan.kind === "local" ? plan.source : plan.path);
     return mount !== undefined && this.readOnlyHostPaths.includes(mount);
   }
 
@@ -194,7 +194,7 @@ export class LinuxMounter implements VolumeMounter {
     // A failure only matters if the mount still exists. It may have been unmounted with its parent.
     const failures: string[] = [];
     for (const path of mounts.toReversed()) {
-      await this.deps.exec("umount", ["-l", path]).catch((error) => failures.push(messageOf(error)));
+      await this.deps.exec("umount", ["-l", path]).catch((error) => failures.push(formatError(error)));
     }
     // If a network volume were still mounted, its files would be deleted together with the directory.
     const left = mountsIn(directory);

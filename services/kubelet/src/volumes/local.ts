@@ -3,7 +3,7 @@
 import { mkdir, realpath, stat } from "node:fs/promises";
 import { Mutex, undefinedIfMissing } from "@flotilla/base";
 import { countMountsAt } from "@flotilla/process/mount-table.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 
 export interface LocalVolume {
@@ -54,7 +54,7 @@ export async function mountDisk(exec: Exec, { path, fsType, readOnly, mountOptio
     // The mount can be written to even for a pod that only reads, since other pods may use the same file system.
     await exec("mount", ["-t", type, "-o", [...mountOptions, "defaults"].join(","), path, target]);
   } catch (error) {
-    throw new Error(`local: failed to mount device ${path} at ${target} (fstype: ${type}), error ${messageOf(error)}`, { cause: error });
+    throw new Error(`local: failed to mount device ${path} at ${target} (fstype: ${type}), error ${formatError(error)}`, { cause: error });
   }
 }
 
@@ -73,7 +73,7 @@ export async function expandDisk(exec: Exec, { path, fsType }: Pick<LocalVolume,
   await diskMutex
     .runExclusive(() => exec(command, args))
     .catch((error) => {
-      throw new Error(`resize of device ${path} failed: ${messageOf(error)}`, { cause: error });
+      throw new Error(`resize of device ${path} failed: ${formatError(error)}`, { cause: error });
     });
 }
 

@@ -1,9 +1,9 @@
 import { allOrFirstError } from "@flotilla/base";
 import type { ImageSpec } from "@flotilla/rpc/cri";
 import type { CsiSource } from "../csi/volumes.ts";
-import { messageOf, PodRejectionError, SyncError } from "../errors.ts";
+import { formatError, PodRejectionError, SyncError } from "../errors.ts";
 import type { Pod, Volume } from "../pods/pod.ts";
-import { type ClaimSource, groupOf, type ResolvedVolume, resolveVolume } from "./claims.ts";
+import { type ClaimSource, getVolumeGid, type ResolvedVolume, resolveVolume } from "./claims.ts";
 import type { FileSources } from "./files.ts";
 import { usedVolumes } from "./plan.ts";
 
@@ -94,7 +94,7 @@ export class VolumeManager {
       volumes.map((volume, i) => {
         const one = resolved[i]!;
         const mountedVolume: MountedVolume = { path: paths[i]!, readOnly: one.readOnly };
-        const group = groupOf(one.persistent);
+        const group = getVolumeGid(one.persistent);
         if (group !== undefined) mountedVolume.group = group;
         if (one.block) mountedVolume.block = true;
         if (isOnReadOnlyMount(one)) mountedVolume.onReadOnlyMount = true;
@@ -114,7 +114,7 @@ export class VolumeManager {
     const [reason, step] = block
       ? (["FailedMapVolume", "MapVolume.SetUpDevice"] as const)
       : (["FailedMount", "MountVolume.SetUp"] as const);
-    const message = `${step} failed for volume "${persistent?.metadata.name ?? volume.name}" : ${messageOf(error)}`;
+    const message = `${step} failed for volume "${persistent?.metadata.name ?? volume.name}" : ${formatError(error)}`;
     const before = this.mounted.get(pod.metadata.uid)?.get(volume.name);
     if (!before) throw new SyncError(reason, message);
     this.warn(pod, reason, message);
@@ -134,7 +134,7 @@ export class VolumeManager {
     const results = await Promise.allSettled(volumes.map((volume) => resolveVolume(pod, volume, sources.objects)));
     const failed = volumes.filter((_, i) => results[i]!.status === "rejected").map(({ name }) => name);
     if (failed.length > 0) {
-      const why = results.flatMap((r) => (r.status === "rejected" ? [messageOf(r.reason)] : []));
+      const why = results.flatMap((r) => (r.status === "rejected" ? [formatError(r.reason)] : []));
       const names = `[${failed.join(" ")}]`;
       const message = `Unable to attach or mount volumes: unmounted volumes=${names}, unattached volumes=[], failed to process volumes=${names}`;
       throw new SyncError("FailedMount", `${message}: ${why.join(", ")}`);

@@ -41,7 +41,7 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
       throw new StartError("CreateContainerConfigError", `cannot find volume "${mount.name}" to mount into container "${container.name}"`);
     }
     const recursiveReadOnly = isRecursivelyReadOnly(mount, input.hasRecursiveReadOnly ?? false);
-    const subPath = subPathOf(mount, input.env);
+    const subPath = getSubPath(mount, input.env);
     const containerPath = absoluteMountPath(mount.mountPath);
     if (volume.image) {
       mounts.push({ ...plainMount(containerPath, ""), readonly: true, image: volume.image, imageSubPath: subPath ?? "" });
@@ -80,7 +80,7 @@ function isRecursivelyReadOnly({ name, recursiveReadOnly = "Disabled" }: VolumeM
  * Returns the path of the mount's subPath or subPathExpr, or undefined if it has none. @throws StartError if a variable in
  * subPathExpr has no value
  */
-export function subPathOf(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
+export function getSubPath(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
   if (!mount.subPathExpr) return mount.subPath || undefined;
   const missing = new Set<string>();
   const get = (name: string) => {

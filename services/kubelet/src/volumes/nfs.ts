@@ -1,6 +1,6 @@
 import { mkdir } from "node:fs/promises";
 import { countMountsAt } from "@flotilla/process/mount-table.ts";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 
 export interface NfsShare {
@@ -23,7 +23,7 @@ export async function mountNfs(exec: Exec, share: NfsShare, target: string): Pro
   try {
     await exec("mount", args);
   } catch (error) {
-    const message = messageOf(error);
+    const message = formatError(error);
     throw new Error(`mount failed: ${message}${UNSUPPORTED_FS.test(message) ? " (this node's kernel has no NFS client)" : ""}`, {
       cause: error,
     });

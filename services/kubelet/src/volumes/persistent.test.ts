@@ -23,7 +23,7 @@ import type { Pod } from "../pods/pod.ts";
 import { LinuxMounter } from "./linux-mounter.ts";
 import { VolumeManager, type VolumeSources } from "./manager.ts";
 import { isMountPoint } from "./mount-table.ts";
-import { containerDevices, containerMounts, subPathOf } from "./mounts.ts";
+import { containerDevices, containerMounts, getSubPath } from "./mounts.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
 import { openSubPath, prepareSubPath } from "./sub-path.ts";
@@ -274,7 +274,7 @@ test("a subPath can't escape its volume, and nothing is created outside of it", 
   await assert.rejects(prepare("a/../../x"), /must not contain '\.\.'/);
   const expr = { ...mount, subPathExpr: "$(POD)/$(ZONE)" };
   assert.equal(
-    subPathOf(
+    getSubPath(
       expr,
       new Map([
         ["POD", "p"],
@@ -283,7 +283,7 @@ test("a subPath can't escape its volume, and nothing is created outside of it", 
     ),
     "p/z",
   );
-  assert.throws(() => subPathOf(expr, new Map([["POD", "p"]])), { message: "missing value for ZONE" });
+  assert.throws(() => getSubPath(expr, new Map([["POD", "p"]])), { message: "missing value for ZONE" });
 });
 
 test("the runtime gets a mount of the subPath, and a symlink that a container has put there since the check is rejected", async () => {

@@ -1,6 +1,6 @@
 import type { Container } from "@flotilla/api";
 import { joinHostPort, sleep } from "@flotilla/base";
-import { messageOf } from "../errors.ts";
+import { formatError } from "../errors.ts";
 import { describePod, type Pod } from "../pods/pod.ts";
 import { NOT_HTTPS, type ProbeTarget } from "../probes/handler.ts";
 import { type HttpTarget, httpTarget, unknownPortMessage } from "../probes/targets.ts";
@@ -31,7 +31,7 @@ export async function runHook(
     const what = `HTTP lifecycle hook (${hook.httpGet.path ?? ""})`;
     const target = httpTarget(hook.httpGet, container, podIP, "lifecycle");
     if (!target) throw failure(what, unknownPortMessage(hook.httpGet.port));
-    await request(deps, pod, target, limit).catch((error) => Promise.reject(failure(what, messageOf(error))));
+    await request(deps, pod, target, limit).catch((error) => Promise.reject(failure(what, formatError(error))));
   } else if (hook.sleep) {
     const sleepMs = Number(hook.sleep.seconds) * 1000;
     await (typeof limit === "number" ? sleep(deps.clock, Math.min(sleepMs, limit)) : sleep(deps.clock, sleepMs, limit));
@@ -54,7 +54,7 @@ async function execute(
     if (exitCode === 0) return undefined;
     return `command '${command.join(" ")}' exited with ${exitCode}: ${textOf(stderr)}, message: ${JSON.stringify(textOf(stdout, stderr))}`;
   } catch (error) {
-    return `${messageOf(error)}, message: ""`;
+    return `${formatError(error)}, message: ""`;
   }
 }
 
@@ -65,7 +65,7 @@ async function request(deps: Pick<WorkerDeps, "events" | "host">, pod: Pod, targ
   try {
     await deps.host.probeClient.httpGet(target, limit);
   } catch (error) {
-    if (!messageOf(error).endsWith(NOT_HTTPS)) throw error;
+    if (!formatError(error).endsWith(NOT_HTTPS)) throw error;
     // Credentials must not be sent in plaintext.
     const headers = Object.fromEntries(Object.entries(target.headers).filter(([name]) => name.toLowerCase() !== "authorization"));
     await deps.host.probeClient.httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));

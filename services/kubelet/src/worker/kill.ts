@@ -1,7 +1,7 @@
 import type { Container } from "@flotilla/api";
 import { raceTimeout } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
-import { isRpcNotFound, messageOf } from "../errors.ts";
+import { formatError, isRpcNotFound } from "../errors.ts";
 import { allContainers, initContainers, isSidecar, type Pod } from "../pods/pod.ts";
 import type { KillDeps, WorkerDeps } from "./deps.ts";
 import { runHook } from "./hooks.ts";
@@ -41,7 +41,7 @@ async function preStop(deps: KillDeps, pod: Pod, container: Container, observed:
   const target = { pod, container, containerId: observed.id, podIP };
   const hook = runHook(deps, container.lifecycle!.preStop!, target, graceSeconds * 1000).catch((error) => {
     deps.events.emit(pod, "Warning", "FailedPreStopHook", "PreStopHook failed", container);
-    deps.log.warn("preStop hook failed", { pod: pod.metadata.name, container: container.name, error: messageOf(error) });
+    deps.log.warn("preStop hook failed", { pod: pod.metadata.name, container: container.name, error: formatError(error) });
   });
   await raceTimeout(deps.clock, graceSeconds * 1000, hook);
 }

@@ -1,7 +1,7 @@
-import { traceparentOf } from "@flotilla/api";
+import { getTraceparent } from "@flotilla/api";
 import { sleep, type Tracer } from "@flotilla/base";
-import { messageOf, PodRejectionError, SyncError } from "../errors.ts";
-import { gracePeriodOf, isStaticPod, type Pod } from "../pods/pod.ts";
+import { formatError, PodRejectionError, SyncError } from "../errors.ts";
+import { getGracePeriod, isStaticPod, type Pod } from "../pods/pod.ts";
 import type { PodFailure } from "../status/generate.ts";
 import { removePodFromRuntime } from "./container-gc.ts";
 import type { WorkerDeps } from "./deps.ts";
@@ -92,14 +92,14 @@ export class PodWorker {
   update(pod: Pod): void {
     this.pod = pod;
     if (this.nextSync === "sync") this.nextSync = "update";
-    if (pod.metadata.deletionTimestamp) this.terminate(gracePeriodOf(pod));
+    if (pod.metadata.deletionTimestamp) this.terminate(getGracePeriod(pod));
     this.wake();
   }
 
   /** Called when the pod's API object or manifest was deleted. */
   remove(): void {
     this.removed = true;
-    this.terminate(gracePeriodOf(this.pod));
+    this.terminate(getGracePeriod(this.pod));
     this.wake();
   }
 
@@ -160,7 +160,7 @@ export class PodWorker {
     const { pod, phase } = this;
     if (phase.kind !== "syncing" && phase.kind !== "terminating") return tracer.activate(undefined, () => this.step());
     const isStarting = phase.kind === "syncing" && this.deps.status.current(pod).phase === "Pending";
-    const parent = isStarting ? traceparentOf(pod, this.deps.clock.now()) : undefined;
+    const parent = isStarting ? getTraceparent(pod, this.deps.clock.now()) : undefined;
     const { namespace, name, uid } = pod.metadata;
     const attributes = { "k8s.namespace.name": namespace, "k8s.pod.name": name, "k8s.pod.uid": uid };
     return tracer.run(phase.kind === "syncing" ? "syncPod" : "syncTerminatingPod", { parent, attributes }, () => this.step());
@@ -186,7 +186,7 @@ export class PodWorker {
     if (untilDeadlineMs <= 0) {
       const message = "Pod was active on the node longer than the specified deadline";
       this.deps.events.emit(this.pod, "Normal", "DeadlineExceeded", message);
-      this.terminate(gracePeriodOf(this.pod), { reason: "DeadlineExceeded", message });
+      this.terminate(getGracePeriod(this.pod), { reason: "DeadlineExceeded", message });
       return 0;
     }
     await this.callbacks.beforeSync(this.pod);
@@ -195,7 +195,7 @@ export class PodWorker {
     const result = await syncPod(this.deps, this.allocated, this.state, this.current.signal);
     if (result.kind === "again") return 0;
     if (result.kind === "wait") return Math.min(result.delayMs, untilDeadlineMs);
-    this.terminate(gracePeriodOf(this.pod));
+    this.terminate(getGracePeriod(this.pod));
     return 0;
   }
 
@@ -244,7 +244,7 @@ export class PodWorker {
         const observed = await podCache.observe(this.pod.metadata.uid);
         await publish(this.deps, this.allocated, observed, this.state, { failure, terminal: false });
       } catch (error) {
-        log.warn("could not publish the status of a terminating pod", { pod: this.pod.metadata.name, error: messageOf(error) });
+        log.warn("could not publish the status of a terminating pod", { pod: this.pod.metadata.name, error: formatError(error) });
       }
     }
     await stopDone;
@@ -267,7 +267,7 @@ export class PodWorker {
   private failed(error: unknown): number {
     if (error instanceof PodRejectionError) {
       this.deps.events.emit(this.pod, "Warning", error.reason, error.message);
-      this.terminate(gracePeriodOf(this.pod), { reason: error.reason, message: `Pod was rejected: ${error.message}` });
+      this.terminate(getGracePeriod(this.pod), { reason: error.reason, message: `Pod was rejected: ${error.message}` });
       return 0;
     }
     if (this.current.signal.aborted && this.phase.kind === "terminating" && !(error instanceof SyncError)) this.failures = 0;
@@ -279,7 +279,7 @@ export class PodWorker {
     }
     this.deps.log.warn("pod could not be synced", {
       pod: `${this.pod.metadata.namespace}/${this.pod.metadata.name}`,
-      error: messageOf(error),
+      error: formatError(error),
     });
     return Math.min(RETRY_INITIAL_MS * 2 ** (this.failures - 1), MAX_RETRY_MS);
   }

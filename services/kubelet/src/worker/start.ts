@@ -4,11 +4,11 @@ import { raceAbort } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import type * as cri from "@flotilla/rpc/cri";
 import { containerConfig } from "../containers/container-config.ts";
-import { hostnameOf, hostsFile } from "../containers/hosts.ts";
+import { getHostname, hostsFile } from "../containers/hosts.ts";
 import { ANNOTATION } from "../cri/labels.ts";
 import { latest, type ObservedContainer, type ObservedPod } from "../cri/observed.ts";
 import { resolveEnv } from "../env/resolve.ts";
-import { messageOf, runtimeMessageOf, StartError } from "../errors.ts";
+import { formatError, getRuntimeMessage, StartError } from "../errors.ts";
 import { allStatuses, isCritical, type Pod, usesHostNetwork } from "../pods/pod.ts";
 import type { PodStarts } from "../starts/pod-starts.ts";
 import { type MountedVolume, volumeGroups } from "../volumes/manager.ts";
@@ -70,7 +70,7 @@ export async function startContainer(
     try {
       await context.starts.wait(deps.clock, deps.starts.limitMs, deps.runtime.startContainer(id));
     } catch (error) {
-      const message = runtimeMessageOf(error);
+      const message = getRuntimeMessage(error);
       emit("Warning", "Failed", `Error: ${message}`);
       throw new StartError("RunContainerError", message, { cause: error });
     }
@@ -105,7 +105,7 @@ async function resumeStart(
   } catch (error) {
     // The runtime also refuses if the first start has finished meanwhile, so the container's state decides.
     const isRejection = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
-    if (!isRejection) throw new StartError("RunContainerError", runtimeMessageOf(error), { cause: error });
+    if (!isRejection) throw new StartError("RunContainerError", getRuntimeMessage(error), { cause: error });
   }
   const { containers } = await deps.podCache.fetch(observed.uid);
   return containers.find(({ id, state }) => id === last.id && state !== "created");
@@ -132,7 +132,7 @@ async function create(
       .catch((error) => deps.log.warn("could not link a container's log", { container: container.name, error }));
     return id;
   } catch (error) {
-    const message = runtimeMessageOf(error);
+    const message = getRuntimeMessage(error);
     emit("Warning", "Failed", `Error: ${message}`);
     throw error instanceof StartError ? error : new StartError("CreateContainerError", message);
   }
@@ -156,7 +156,7 @@ async function buildConfig(
     volumes: context.volumes,
     variableInFile: deps.host.files.variableInFile,
   });
-  const { hostname, domain } = hostnameOf(pod, deps.node.name, deps.node.clusterDomain);
+  const { hostname, domain } = getHostname(pod, deps.node.name, deps.node.clusterDomain);
   const hosts = hostsFile(pod, context.podIPs, hostname, domain, deps.node.hostsFile());
   const { mounts, checkedPaths } = await containerMounts(pod, container, {
     root: deps.rootDirectory,
@@ -220,6 +220,6 @@ async function postStart(deps: KillDeps, pod: Pod, container: Container, id: str
     const now = await deps.podCache.observe(pod.metadata.uid);
     const running = now.containers.find((c) => c.id === id);
     if (running) await killContainer(deps, pod, running, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), "FailedPostStartHook");
-    throw new StartError("PostStartHookError", messageOf(error), { cause: error });
+    throw new StartError("PostStartHookError", formatError(error), { cause: error });
   }
 }

@@ -1,14 +1,14 @@
 import type { Container, Secret } from "@flotilla/api";
 import type { PodSandboxConfig } from "@flotilla/rpc/cri";
 import { computePodActions, type PodActions } from "../actions/compute.ts";
-import { hostnameOf, kernelHostname } from "../containers/hosts.ts";
+import { getHostname, kernelHostname } from "../containers/hosts.ts";
 import { sandboxConfig } from "../containers/sandbox-config.ts";
 import { hasRunning, type ObservedPod } from "../cri/observed.ts";
-import { messageOf, StartError, SyncError } from "../errors.ts";
+import { formatError, StartError, SyncError } from "../errors.ts";
 import type { PullReason } from "../images/failures.ts";
 import {
   describePod,
-  gracePeriodOf,
+  getGracePeriod,
   initContainers,
   isCritical,
   isStaticPod,
@@ -78,7 +78,7 @@ export async function syncPod(deps: WorkerDeps, pod: Pod, state: PodSyncState, s
     throw error;
   });
   const after = await publish(deps, pod, now, state);
-  void garbageCollectPod(deps, pod, now).catch((error) => deps.log.debug("could not remove old containers", { error: messageOf(error) }));
+  void garbageCollectPod(deps, pod, now).catch((error) => deps.log.debug("could not remove old containers", { error: formatError(error) }));
   if (isFinished(pod, after)) return { kind: "finished" };
   // A container may have exited while it was being started. No event reports this, so it is checked here.
   if (changed && !isNoop(computePodActions(pod, now, deps.probes))) return { kind: "again" };
@@ -129,7 +129,7 @@ async function executeActions(
   if (actions.kind === "recreate") {
     if (actions.kill) {
       if (actions.create) deps.events.emit(pod, "Normal", "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.");
-      await killPod(deps, pod, observed, gracePeriodOf(pod));
+      await killPod(deps, pod, observed, getGracePeriod(pod));
     } else if (actions.attempt > 0) {
       deps.events.emit(pod, "Normal", "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.");
     }
@@ -163,9 +163,9 @@ function observeAfter(deps: Pick<WorkerDeps, "clock" | "podCache">, uid: string,
 
 function sandboxHostname(deps: Pick<WorkerDeps, "node">, pod: Pod): string {
   try {
-    return kernelHostname(pod, hostnameOf(pod, deps.node.name, deps.node.clusterDomain));
+    return kernelHostname(pod, getHostname(pod, deps.node.name, deps.node.clusterDomain));
   } catch (error) {
-    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${messageOf(error)}`, { cause: error });
+    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${formatError(error)}`, { cause: error });
   }
 }
 
@@ -178,7 +178,7 @@ function noUserNamespaces(deps: Pick<WorkerDeps, "node">, handler: string): Sync
 /** Lets drivers prepare the devices that the pod claims. @throws SyncError */
 async function prepareClaims(deps: Pick<WorkerDeps, "claims">, pod: Pod): Promise<void> {
   await deps.claims?.prepare(pod).catch((error) => {
-    throw new SyncError("FailedPrepareDynamicResources", `Failed to prepare dynamic resources: ${messageOf(error)}`, { cause: error });
+    throw new SyncError("FailedPrepareDynamicResources", `Failed to prepare dynamic resources: ${formatError(error)}`, { cause: error });
   });
 }
 
@@ -199,7 +199,7 @@ async function createSandbox(
   } catch (error) {
     if (signal.aborted) throw error;
     deps.metrics?.sandboxCreated(hasUserNamespace, true);
-    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${messageOf(error)}`, { cause: error });
+    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${formatError(error)}`, { cause: error });
   }
 }
 
@@ -242,7 +242,7 @@ async function start(
       started++;
     } catch (error) {
       if (context.signal.aborted) return;
-      const known = error instanceof StartError ? error : new StartError("CreateContainerError", messageOf(error));
+      const known = error instanceof StartError ? error : new StartError("CreateContainerError", formatError(error));
       if (!known.reason.endsWith("BackOff")) deps.metrics?.containerStarted(typeOf(container), known.reason, pod.spec?.hostUsers === false);
       if (state.failures.get(container.name)?.message !== known.message) {
         deps.log.warn("container not started", {
@@ -250,7 +250,7 @@ async function start(
           container: container.name,
           reason: known.reason,
           why: known.message,
-          ...(known.cause ? { cause: messageOf(known.cause) } : {}),
+          ...(known.cause ? { cause: formatError(known.cause) } : {}),
         });
       }
       recordStartFailure(state, container.name, known);

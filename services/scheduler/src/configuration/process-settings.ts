@@ -29,7 +29,7 @@ export function withElection(
 
 const milliseconds = (text: string | undefined) => (text === undefined ? undefined : parseDuration(text));
 
-export const backoffOf = ({ podInitialBackoffSeconds, podMaxBackoffSeconds }: ConfigurationDocument): QueueBackoff => ({
+export const getBackoff = ({ podInitialBackoffSeconds, podMaxBackoffSeconds }: ConfigurationDocument): QueueBackoff => ({
   initialMs: podInitialBackoffSeconds * 1000,
   maxMs: podMaxBackoffSeconds * 1000,
 });

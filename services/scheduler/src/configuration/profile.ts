@@ -27,7 +27,7 @@ const has = (set: PluginSet["disabled"], name: string) => (set ?? []).some((each
  * Applies a profile of the configuration file to the default plugins.
  * @throws ConfigFileError that names the field
  */
-export function profileOf(document: ProfileDocument, path: string, defaults: WeightedPlugins, nodesToScorePercent: number): Profile {
+export function buildProfile(document: ProfileDocument, path: string, defaults: WeightedPlugins, nodesToScorePercent: number): Profile {
   const errors = new FieldErrors();
   const { plugins = {}, pluginConfig = [], schedulerName } = document;
   const known = [...defaults.map(({ plugin }) => plugin.name), PREEMPTION, ...FIXED_PLUGINS];

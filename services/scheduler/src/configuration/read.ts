@@ -1,7 +1,7 @@
 import { FieldErrors } from "@flotilla/api";
 import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import type { ConfigurationDocument, ProfileDocument } from "./document.ts";
-import { type Profile, profileOf, type WeightedPlugins } from "./profile.ts";
+import { buildProfile, type Profile, type WeightedPlugins } from "./profile.ts";
 import { CONFIGURATION_SCHEMA } from "./schema.ts";
 
 export interface Configuration {
@@ -41,7 +41,7 @@ export function readConfiguration(text: string, plugins: WeightedPlugins): Confi
       profile,
       ignored.map(({ name }) => name),
     );
-    return profileOf(complete, `profiles[${i}]`, plugins, document.percentageOfNodesToScore ?? 0);
+    return buildProfile(complete, `profiles[${i}]`, plugins, document.percentageOfNodesToScore ?? 0);
   });
   return { document, profiles };
 }

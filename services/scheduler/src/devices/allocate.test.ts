@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { DeviceClass, Node, ResourceClaim, ResourceSlice } from "@flotilla/api";
 import { allocate, type DeviceSnapshot } from "./allocate.ts";
-import { poolsOf } from "./pools.ts";
+import { collectPools } from "./pools.ts";
 import { type Allocation, DeviceUsage } from "./usage.ts";
 
 const DRIVER = "gpu.example.com";
@@ -44,7 +44,7 @@ const node = (name = "n1"): Node => ({ metadata: { name, labels: { zone: "z1" } 
 function devicesFor(slices: ResourceSlice[], claims: ResourceClaim[], on = node()): string[] {
   const allocations: Allocation[] = [];
   return claims.map((one) => {
-    const pools = poolsOf(slices);
+    const pools = collectPools(slices);
     const snapshot: DeviceSnapshot = {
       pools,
       usage: new DeviceUsage(pools, allocations),
@@ -172,7 +172,7 @@ test("several claims share the capacity of a device that allows it, in steps", (
 
 test("the allocation has the node selector for the devices, and the configuration for their drivers", () => {
   const snapshot = (slices: ResourceSlice[]): DeviceSnapshot => {
-    const pools = poolsOf(slices);
+    const pools = collectPools(slices);
     const deviceClass = (name: string) => ({ metadata: { name }, spec: CLASSES[name] }) as DeviceClass;
     return { pools, usage: new DeviceUsage(pools, []), deviceClass, newShareId: () => "" };
   };

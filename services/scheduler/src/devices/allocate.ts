@@ -2,8 +2,8 @@ import type { DeviceClass, Node, ResourceClaim } from "@flotilla/api";
 import { type Candidate, candidatesForAll, candidatesForCount } from "./candidates.ts";
 import { allows, type Chosen } from "./constraints.ts";
 import { commonNodes, type Pool, type PooledDevice, poolsOn } from "./pools.ts";
-import { type Option, optionsOf, ownerName, requestError, toleratesDevice, wantsAll } from "./request.ts";
-import { type AllocatedDevice, type Allocation, consumptionOf, type DeviceUsage } from "./usage.ts";
+import { listRequestOptions, type Option, ownerName, requestError, toleratesDevice, wantsAll } from "./request.ts";
+import { type AllocatedDevice, type Allocation, computeConsumption, type DeviceUsage } from "./usage.ts";
 
 /** The most devices that one claim can have (AllocationResultsMaxSize). */
 const MAX_RESULTS = 32;
@@ -35,7 +35,7 @@ export function allocate(claims: readonly ResourceClaim[], node: Node, snapshot:
 
 interface Taken extends Chosen {
   option: Option;
-  consumed: ReturnType<typeof consumptionOf>;
+  consumed: ReturnType<typeof computeConsumption>;
 }
 
 /** A claim, and the devices chosen for it so far. */
@@ -73,7 +73,7 @@ class Search {
 
   /** Returns the options of each request. @throws Error if even the smallest of them need more devices than a claim can have */
   private requestsOf(claim: ResourceClaim): Option[][] {
-    const requests = (claim.spec.devices?.requests ?? []).map((request) => optionsOf(claim, request, this.snapshot.deviceClass));
+    const requests = (claim.spec.devices?.requests ?? []).map((request) => listRequestOptions(claim, request, this.snapshot.deviceClass));
     const least = requests.reduce((sum, options) => sum + Math.min(...options.map((option) => this.countOf(option))), 0);
     if (least > MAX_RESULTS)
       throw new Error(`${ownerName(claim)}: number of requested devices ${least} exceeds the claim limit of ${MAX_RESULTS}`);
@@ -125,7 +125,7 @@ class Search {
     const others = state.taken;
     if (this.isOccupied(state, option, pooled)) return undefined;
     if (error) throw error;
-    const consumed = consumptionOf(pooled.device, option.capacity?.requests);
+    const consumed = computeConsumption(pooled.device, option.capacity?.requests);
     if (consumed === "refused" || !toleratesDevice(option, pooled)) return undefined;
     if (!option.adminAccess && !(usage.hasCapacity(pooled, consumed) && usage.hasCounters(pooled))) return undefined;
     const next = { request: option.fullName, pooled, option, consumed };

@@ -1,7 +1,7 @@
 import { poolKey } from "@flotilla/api";
 import type { Pool, PooledDevice } from "./pools.ts";
 import { type Option, requestError, selectsDevice, toleratesDevice } from "./request.ts";
-import { consumptionOf, type DeviceUsage } from "./usage.ts";
+import { computeConsumption, type DeviceUsage } from "./usage.ts";
 
 export interface Candidate {
   pooled: PooledDevice;
@@ -33,7 +33,7 @@ export function candidatesForAll(pools: readonly Pool[], option: Option, usage: 
     throw requestError(option, `asks for all devices, but resource pool ${poolKey(unusable.driver, unusable.name)} is currently ${state}`);
   }
   const isEnough = (pooled: PooledDevice) => {
-    const consumed = consumptionOf(pooled.device, option.capacity?.requests);
+    const consumed = computeConsumption(pooled.device, option.capacity?.requests);
     return consumed !== "refused" && usage.hasCapacity(pooled, consumed);
   };
   const devices = pools.flatMap((pool) => pool.devices);

@@ -16,7 +16,7 @@ import { type Random, rfc3339, uuid } from "@flotilla/base";
 import type { Lister } from "@flotilla/client";
 import { allocate, type DeviceSnapshot } from "./allocate.ts";
 import { classOffering, type DeviceNeeds, extendedClaim, isExtendedClaimOf } from "./extended-resources.ts";
-import { poolsOf, selects } from "./pools.ts";
+import { collectPools, selects } from "./pools.ts";
 import { isUsedBy, type PreparationDeps, prepareDevices } from "./preparation.ts";
 import { type Allocation, DeviceUsage } from "./usage.ts";
 
@@ -110,7 +110,7 @@ export class DraManager {
    * extended resources doesn't count, since it is going to be replaced.
    */
   snapshot(pod: Pod): DeviceSnapshot {
-    const pools = poolsOf(this.listers.slices.list());
+    const pools = collectPools(this.listers.slices.list());
     const claims = this.listers.claims.list();
     const unobserved = this.unobserved(new Set(claims.map(({ metadata }) => metadata.uid)));
     const others = claims.filter((claim) => !isExtendedClaimOf(claim, pod));

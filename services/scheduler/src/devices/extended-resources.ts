@@ -38,7 +38,7 @@ export interface ResourceUsage {
 }
 
 /** Counts the devices of a class that a node can use. If a selector of the class fails, there are none. */
-export function deviceUsageOf(deviceClass: DeviceClass, node: Node, { pools, usage }: DeviceSnapshot): ResourceUsage {
+export function computeDeviceUsage(deviceClass: DeviceClass, node: Node, { pools, usage }: DeviceSnapshot): ResourceUsage {
   try {
     const devices = poolsOn(pools, node).flatMap((pool) => pool.devices.filter((device) => isOfClass(device, deviceClass)));
     return { capacity: devices.length, used: devices.filter((device) => usage.isInUse(device)).length };

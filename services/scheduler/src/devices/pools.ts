@@ -32,7 +32,7 @@ export const deviceId = ({ driver, pool, device }: { driver: string; pool: strin
   `${driver}/${pool}/${device}`;
 
 /** Collects the pools of all drivers, ordered by driver and then by name. */
-export function poolsOf(slices: readonly ResourceSlice[]): Pool[] {
+export function collectPools(slices: readonly ResourceSlice[]): Pool[] {
   const groups = Map.groupBy(newestSlices(slices), ({ spec }) => poolKey(spec.driver, spec.pool.name));
   const isBefore = (a: Pool, b: Pool) => (a.driver === b.driver ? a.name < b.name : a.driver < b.driver);
   return [...groups.values()]

@@ -1,7 +1,7 @@
 import { isApiError, isNotFound, type KubeObject, type Pod, type ResourceClaim, ResourceClaims, type Stored } from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
-import { schedulerOf } from "../scheduler-name.ts";
+import { getSchedulerName } from "../scheduler-name.ts";
 import { deviceId } from "./pools.ts";
 import type { AllocatedDevice, Allocation } from "./usage.ts";
 
@@ -33,7 +33,7 @@ export async function prepareDevices(
   if (waiting.length === 0) return;
   const message = `waiting for binding conditions for device on node ${nodeName}`;
   const about = { ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" };
-  deps.recorder(schedulerOf(pod)).event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
+  deps.recorder(getSchedulerName(pod)).event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
   try {
     for (const claim of waiting) await waitForBindingConditions(deps, claim, pod, signal);
   } catch (error) {

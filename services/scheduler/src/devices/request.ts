@@ -19,7 +19,7 @@ export interface Option extends Exactly {
 export const ownerName = ({ metadata }: ResourceClaim): string => `claim ${metadata.namespace}/${metadata.name ?? "<extended-resources>"}`;
 
 /** Returns the ways to satisfy a request in order of preference. @throws Error if a device class doesn't exist */
-export function optionsOf(claim: ResourceClaim, request: Request, classOf: (name: string) => DeviceClass | undefined): Option[] {
+export function listRequestOptions(claim: ResourceClaim, request: Request, classOf: (name: string) => DeviceClass | undefined): Option[] {
   const choices = request.exactly
     ? [{ ...request.exactly, fullName: request.name }]
     : (request.firstAvailable ?? []).map((sub) => ({ ...sub, fullName: `${request.name}/${sub.name}` }));

@@ -106,7 +106,7 @@ export class DeviceUsage {
  * an amount that the device allows (KEP-5075). Returns "refused" if it requests more than that. The result is undefined for a device that
  * only one claim can have.
  */
-export function consumptionOf(device: Device, requested: Amounts = {}): Amounts | undefined | "refused" {
+export function computeConsumption(device: Device, requested: Amounts = {}): Amounts | undefined | "refused" {
   const { capacity = {}, allowMultipleAllocations } = device;
   for (const [name, amount] of Object.entries(requested)) {
     const total = capacity[name]?.value;

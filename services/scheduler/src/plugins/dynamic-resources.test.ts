@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DeviceClasses, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
-import { profileOf } from "../configuration/profile.ts";
+import { buildProfile } from "../configuration/profile.ts";
 import { extendedClaim } from "../devices/extended-resources.ts";
 import { setUp } from "../testing/harness.ts";
 import { awaitsClaims } from "./dynamic-resources.ts";
@@ -176,7 +176,7 @@ test("a claim that another pod uses keeps its devices", async (t) => {
 
 test("a claim keeps its devices if the profile turns postFilter off", async (t) => {
   const document = { schedulerName: "default-scheduler", plugins: { postFilter: { disabled: [{ name: "DynamicResources" }] } } };
-  const s = await withDevice(t, { profiles: [profileOf(document, "profiles[0]", DEFAULT_PLUGINS, 0)] });
+  const s = await withDevice(t, { profiles: [buildProfile(document, "profiles[0]", DEFAULT_PLUGINS, 0)] });
   await stranded(s);
   assert.deepEqual(s.stateOf("old").devices, ["lost"]);
 });

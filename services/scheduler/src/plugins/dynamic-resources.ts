@@ -1,4 +1,4 @@
-import { controllerOf, type Node, type Pod, type ResourceClaim, type Stored } from "@flotilla/api";
+import { getControllerRef, type Node, type Pod, type ResourceClaim, type Stored } from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import { allOf, type Reservation } from "@flotilla/api/scheduling/index.ts";
 import { zip } from "@flotilla/base";
@@ -39,7 +39,7 @@ function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] | string {
     if (!claim) return `resourceclaim.resource.k8s.io "${name}" not found`;
     if (claim.metadata.deletionTimestamp) return `resourceclaim "${name}" is being deleted`;
     const isFromTemplate = pod.status?.resourceClaimStatuses?.some(({ resourceClaimName }) => resourceClaimName === name);
-    if (isFromTemplate && controllerOf(claim)?.uid !== uid)
+    if (isFromTemplate && getControllerRef(claim)?.uid !== uid)
       return `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`;
     if (!dra.canReserve(claim, pod)) return "resourceclaim in use";
     // A claim that has its devices no longer needs their classes.

@@ -2,7 +2,7 @@ import { isExtendedResourceName } from "@flotilla/api";
 import { filterResources } from "@flotilla/api/scheduling/index.ts";
 import { beforeFirst } from "@flotilla/base";
 import { type Instance, MAX_SCORE, type Plugin } from "../plugin.ts";
-import { FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
+import { createScorer, FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED } from "./resource-scores.ts";
 
 /**
  * Rejects nodes without capacity for the pod's requests or for another pod. By default it prefers nodes with more free resources
@@ -24,7 +24,7 @@ function fit({ scoringStrategy, ignoredResources = [], ignoredResourceGroups = [
     const isDevice = (name: string) => offered.has(name);
     return {
       filter: (node) => filterResources(node, requested, isDevice),
-      score: scoreOf(scoringStrategy, cycle),
+      score: createScorer(scoringStrategy, cycle),
     };
   };
 }

@@ -1,7 +1,7 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import type { DeviceSnapshot } from "../devices/allocate.ts";
-import { deviceUsageOf, type ResourceUsage } from "../devices/extended-resources.ts";
+import { computeDeviceUsage, type ResourceUsage } from "../devices/extended-resources.ts";
 import { type Cycle, MAX_SCORE } from "../plugin.ts";
 
 export interface ScoringStrategy {
@@ -69,7 +69,7 @@ export const FIT_SCHEMA: JsonSchema = {
 type Curve = (usedPercent: number) => number;
 
 /** Returns a function that scores a node with the pod on it from 0 to 100, as the weighted mean over the strategy's resources. */
-export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInfo) => number {
+export function createScorer(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInfo) => number {
   const { amounts } = cycle;
   const usageOn = usageLookup(cycle);
   const curve = curveOf(strategy);
@@ -107,7 +107,7 @@ function usageLookup({ pod, amounts, listers }: Cycle): (node: NodeInfo, name: s
     const deviceClass = capacity === 0 && !isEstimated(name) ? listers.devices.offered(amounts.requested).get(name) : undefined;
     if (!deviceClass) return { capacity, used: node.estimated(name) };
     snapshot ??= listers.devices.snapshot(pod);
-    return deviceUsageOf(deviceClass, node.node, snapshot);
+    return computeDeviceUsage(deviceClass, node.node, snapshot);
   };
 }
 

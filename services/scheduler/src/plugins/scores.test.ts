@@ -5,7 +5,7 @@ import { interPodAffinity, NodeInfo, podAmounts, podTopologySpread, Snapshot } f
 import type { Cycle, Listers } from "../plugin.ts";
 import { imageLocality } from "./image-locality.ts";
 import { balancedAllocation, nodeResourcesFit } from "./node-resources.ts";
-import { LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
+import { createScorer, LEAST_ALLOCATED } from "./resource-scores.ts";
 
 const podWith = (requests: Record<string, string>, spec: Partial<PodSpec> = {}): Pod => ({
   metadata: { namespace: "default", name: "p", labels: { app: "a" } },
@@ -36,14 +36,17 @@ test("the balance is scored by how much the pod improves it", () => {
 
 test("MostAllocated counts a node as full if the assumed requests exceed what it has", () => {
   const node = nodeWith(podWith({ cpu: "4", memory: "4Gi" }));
-  assert.equal(scoreOf({ ...LEAST_ALLOCATED, type: "MostAllocated" }, cycleOf(podWith({}), node))(node), 100);
+  assert.equal(createScorer({ ...LEAST_ALLOCATED, type: "MostAllocated" }, cycleOf(podWith({}), node))(node), 100);
 });
 
 test("a shape leaves resources that score 0 out of the mean", () => {
   const node = nodeWith();
   const shape = [50, 100].map((utilization, index) => ({ utilization, score: 10 * index }));
   const cycle = cycleOf(podWith({ cpu: "3", memory: "1Gi" }), node);
-  assert.equal(scoreOf({ ...LEAST_ALLOCATED, type: "RequestedToCapacityRatio", requestedToCapacityRatio: { shape } }, cycle)(node), 50);
+  assert.equal(
+    createScorer({ ...LEAST_ALLOCATED, type: "RequestedToCapacityRatio", requestedToCapacityRatio: { shape } }, cycle)(node),
+    50,
+  );
 });
 
 test("an image counts for each container and each volume that uses it", () => {

@@ -7,8 +7,8 @@ import {
   type ExperimentReport,
   type ExperimentRun,
   type Explanation,
-  entriesOf,
   type Frame,
+  listEntries,
   type Outcome,
   type Table,
   type Trace,
@@ -76,7 +76,7 @@ export function dashboardSuite(cluster: TestCluster): void {
   test("the dashboard knows the port on which its links open Services", async () => {
     const port = (await cluster.status()).config?.servicesPort;
     assert.ok(port);
-    await eventually("it is in the cluster's entry", () => [...entriesOf(table, "cluster")][0]?.[1].servicesPort === port);
+    await eventually("it is in the cluster's entry", () => [...listEntries(table, "cluster")][0]?.[1].servicesPort === port);
   });
 
   test("a request is traced from kubectl to the endpoints of its Service", async () => {

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Service } from "@flotilla/api";
-import { namespaceOf } from "@flotilla/process/proc.ts";
+import { readNamespaceId } from "@flotilla/process/proc.ts";
 import { allPids, inspect, isLabeled } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
@@ -80,7 +80,7 @@ async function findListeners(cluster: TestCluster): Promise<Listener[]> {
     const isOurs = isLabeled(pid, state) || read("cmdline").includes(state) || (program && read("cgroup").includes(cluster.name));
     if (!isOurs) continue;
     programs.set(pid, program ?? read("comm").trim());
-    networks.set(namespaceOf(pid, "net"), pid);
+    networks.set(readNamespaceId(pid, "net"), pid);
   }
 
   const listeners: Listener[] = [];
@@ -88,7 +88,7 @@ async function findListeners(cluster: TestCluster): Promise<Listener[]> {
     const sockets = await ok("nsenter", ["--target", String(pid), "--net", "ss", "-Hlntup"]);
     for (const [, address = "", port, owner] of sockets.matchAll(/(\S+):(\d+) .*pid=(\d+)/g)) {
       const program = programs.get(Number(owner));
-      if (program) listeners.push({ program, address, port: Number(port), isOnHost: network === namespaceOf("self", "net") });
+      if (program) listeners.push({ program, address, port: Number(port), isOnHost: network === readNamespaceId("self", "net") });
     }
   }
   return listeners;

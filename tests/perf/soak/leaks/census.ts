@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { ok, run } from "../../../support/run.ts";
 import type { HeapStats } from "./collections.ts";
 import type { Reading, Unit } from "./growth.ts";
-import { type ClusterProcess, processesOf } from "./processes.ts";
+import { type ClusterProcess, findProcesses } from "./processes.ts";
 
 const HEAP_CHILD = fileURLToPath(new URL("heap-child.ts", import.meta.url));
 /** Directories up to this depth are counted separately, such as `nodes/worker1/var/lib/kubelet/pods`. */
@@ -25,9 +25,9 @@ export interface Census {
 export async function sampleResources(home: string, dirs: Set<string>, withCollections: boolean): Promise<Census> {
   const readings: Reading[] = [];
   const record = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
-  const heaps = await heapsOf(processesOf(home), withCollections);
+  const heaps = await heapsOf(findProcesses(home), withCollections);
   // Processes that have exited in the meantime, such as CLI commands, are skipped.
-  const all = processesOf(home).map((one) => (heaps.has(one.pid) ? one : { ...one, name: undefined }));
+  const all = findProcesses(home).map((one) => (heaps.has(one.pid) ? one : { ...one, name: undefined }));
   // A restarted component is a new process and starts a new series.
   const nameOf = ({ name, pid }: ClusterProcess) => `${name} (${pid})`;
   for (const one of all) {

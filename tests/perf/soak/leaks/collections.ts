@@ -21,7 +21,7 @@ export interface HeapStats {
  * Lists the large ones of some collections. Its text is sent to the observed process and called there with an array of all Maps,
  * for example, as `this`. So it must not use anything from outside.
  */
-export function collectionsOf(this: (Map<unknown, unknown> | Set<unknown> | unknown[])[]): Collection[] {
+export function listCollections(this: (Map<unknown, unknown> | Set<unknown> | unknown[])[]): Collection[] {
   const MIN_SIZE = 20;
   const MAX_SAMPLE = 100;
   const where = globalThis as any;

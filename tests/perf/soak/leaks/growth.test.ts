@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { growingCollections, type Snapshot } from "./collection-growth.ts";
-import { collectionsOf } from "./collections.ts";
-import { growthOf, type Point, type Unit } from "./growth.ts";
+import { listCollections } from "./collections.ts";
+import { computeGrowth, type Point, type Unit } from "./growth.ts";
 
 /** Points after each thousand pods. */
 const points = (unit: Unit, values: readonly number[], what = "kubelet@worker1"): Point[] =>
   values.map((value, i) => ({ pods: 1000 * (i + 1), readings: [{ what, unit, value }] }));
-const leaks = (...given: Parameters<typeof points>) => growthOf(points(...given)).some((growth) => growth.leaks);
+const leaks = (...given: Parameters<typeof points>) => computeGrowth(points(...given)).some((growth) => growth.leaks);
 
 test("what grows with every thousand pods is a leak, and noise or a cache that fills isn't", () => {
   const megabyte = 1e6;
@@ -50,7 +50,7 @@ test("what grows with every thousand pods is a leak, and noise or a cache that f
 test("a restarted component is excluded, since it starts a new series", () => {
   const before = points("heap", [1e6, 9e6], "kubelet (1)");
   const after = points("heap", [1e6, 2e6, 9e6, 20e6], "kubelet (2)").slice(2);
-  assert.deepEqual(growthOf([...before, ...after]), []);
+  assert.deepEqual(computeGrowth([...before, ...after]), []);
 });
 
 test("a collection that grows between snapshots is reported with its newest entry", () => {
@@ -70,7 +70,7 @@ test("a collection that grows between snapshots is reported with its newest entr
 test("large collections are listed with their newest entry, even if the input includes the prototype of a Map subclass", () => {
   class Special extends Map {}
   const pods = new Map(Array.from({ length: 30 }, (_, i) => [`pod-${i}`, { uid: i }]));
-  const find = () => collectionsOf.call([Special.prototype, pods, new Map()]);
+  const find = () => listCollections.call([Special.prototype, pods, new Map()]);
   const [first, ...others] = find();
   assert.deepEqual([first?.kind, first?.size, first?.sample, others], ["Map", 30, "pod-29 → Object {uid}", []]);
   assert.equal(find()[0]?.id, first?.id);

@@ -58,7 +58,7 @@ export interface Growth {
 }
 
 /** Returns the growth of everything that is there at the last point and has been for at least half of them, the fastest first. */
-export function growthOf(points: readonly Point[]): Growth[] {
+export function computeGrowth(points: readonly Point[]): Growth[] {
   const series = new Map<string, { reading: Reading; xs: number[]; ys: number[] }>();
   for (const { pods, readings } of points) {
     for (const reading of readings) {

@@ -2,7 +2,7 @@
 // network namespace as this one, since it talks to their inspectors, which listen on 127.0.0.1.
 //   node heap-child.ts [--collections] PID…
 // With --collections it also lists their large Maps, Sets and arrays, which takes a second for each process.
-import { type Collection, collectionsOf, type HeapStats } from "./collections.ts";
+import { type Collection, type HeapStats, listCollections } from "./collections.ts";
 
 const INSPECTOR = "http://127.0.0.1:9229";
 const TIMEOUT_MS = 60_000;
@@ -63,7 +63,7 @@ async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapS
     const { objects } = await call("Runtime.queryObjects", { prototypeObjectId: result.objectId, objectGroup });
     const found = await call("Runtime.callFunctionOn", {
       objectId: objects.objectId,
-      functionDeclaration: String(collectionsOf),
+      functionDeclaration: String(listCollections),
       returnByValue: true,
     });
     await call("Runtime.releaseObjectGroup", { objectGroup });

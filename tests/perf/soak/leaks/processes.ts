@@ -19,7 +19,7 @@ interface Found extends ClusterProcess {
 }
 
 /** Returns the processes whose command line contains the cluster's directory, and their descendants. */
-export function processesOf(home: string): ClusterProcess[] {
+export function findProcesses(home: string): ClusterProcess[] {
   const all = new Map(
     readdirSync("/proc")
       .filter((name) => /^\d+$/.test(name))

@@ -4,7 +4,7 @@ import { type Growth, table } from "./growth.ts";
 const MAX_ROWS = 25;
 
 /** Says what leaks, and what has grown most within the limits. */
-export function reportOf(growths: readonly Growth[], collections: readonly CollectionGrowth[]): string {
+export function formatReport(growths: readonly Growth[], collections: readonly CollectionGrowth[]): string {
   const leaks = growths.filter((growth) => growth.leaks);
   const others = growths.filter((growth) => !growth.leaks && growth.perThousand > 0).slice(0, MAX_ROWS);
   const count = leaks.length + collections.length;

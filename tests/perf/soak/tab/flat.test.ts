@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { growthOf } from "./flat.ts";
+import { computeGrowth } from "./flat.ts";
 
 const isFlat = (sizeAt: (minute: number) => number) =>
-  growthOf(Array.from({ length: 60 }, (_, at) => ({ minutes: at + 1, memory: { cluster: sizeAt(at + 1) * 1e6 } }))).every(
+  computeGrowth(Array.from({ length: 60 }, (_, at) => ({ minutes: at + 1, memory: { cluster: sizeAt(at + 1) * 1e6 } }))).every(
     (one) => one.isFlat,
   );
 

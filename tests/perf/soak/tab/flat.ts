@@ -20,7 +20,7 @@ const MAX_GROWTH = 0.1;
 const NOISE_BYTES = 3e6;
 
 /** Judges whether memory stays flat in the second half of the time. */
-export function growthOf(snapshots: readonly Snapshot[]): Growth[] {
+export function computeGrowth(snapshots: readonly Snapshot[]): Growth[] {
   const end = snapshots.at(-1)?.minutes ?? 0;
   const late = snapshots.filter(({ minutes }) => minutes >= end * WARM_UP_FRACTION);
   const quarter = Math.ceil(late.length / 4);

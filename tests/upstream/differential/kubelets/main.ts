@@ -1,5 +1,5 @@
 // Compares upstream's kubelet with ours: the same pods on one node of each must get the same status and the same events.
-import { UPSTREAM, versionOf } from "../../../support/controllers.ts";
+import { readVersion, UPSTREAM } from "../../../support/controllers.ts";
 import type { Json } from "../api.ts";
 import { difference } from "../state.ts";
 import { eventLines, statusLines } from "./describe.ts";
@@ -127,7 +127,7 @@ export async function compareKubelets(words: readonly string[]): Promise<number>
     return 2;
   }
   const names = Object.keys(PODS).filter((name) => words.length === 0 || words.some((word) => name.includes(word)));
-  console.log(`upstream's kubelet is of ${versionOf(program)}`);
+  console.log(`upstream's kubelet is of ${readVersion(program)}`);
   const nodes = await Nodes.start(program);
   const different = new Set<string>();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => void nodes.stop().finally(() => process.exit(130)));

@@ -1,7 +1,7 @@
 import { MetricsServer } from "../metrics-server.ts";
 import type { Scenario, ScenarioContext } from "../scenario.ts";
 import type { Side } from "../side.ts";
-import { replicated, waitForStatus } from "./templates.ts";
+import { buildReplicatedSpec, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
 const HPA = "horizontalpodautoscalers";
@@ -22,7 +22,7 @@ export const AUTOSCALING: Scenario[] = [
     name: "autoscaler without metrics",
     steps: {
       async "scales up to minReplicas"(ctx) {
-        await ctx.create(D, "d", replicated("d", 1));
+        await ctx.create(D, "d", buildReplicatedSpec("d", 1));
         await waitForStatus(ctx, D, "d", { readyReplicas: 1 });
         const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "d" };
         await ctx.create(HPA, "h", { spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 4 } });
@@ -40,7 +40,7 @@ export const AUTOSCALING: Scenario[] = [
     steps: {
       async "above the target, within the tolerance"(ctx) {
         servers.set(ctx.side, await MetricsServer.start(ctx.side));
-        const body = replicated("d", 2);
+        const body = buildReplicatedSpec("d", 2);
         const resources = { requests: { cpu: "100m" } };
         body.spec.template.spec.containers = ["c", "other"].map((name) => ({ name, image: "run", resources }));
         await ctx.create(D, "d", body);

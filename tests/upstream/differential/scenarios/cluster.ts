@@ -1,5 +1,5 @@
 import type { Scenario } from "../scenario.ts";
-import { replicated, template, waitForStatus } from "./templates.ts";
+import { buildReplicatedSpec, template, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
 const PDB = "poddisruptionbudgets";
@@ -9,7 +9,7 @@ export const CLUSTER: Scenario[] = [
     name: "disruption budgets and evictions",
     steps: {
       async "minAvailable, a percentage, maxUnavailable"(ctx) {
-        await ctx.create(D, "d", replicated("d", 4));
+        await ctx.create(D, "d", buildReplicatedSpec("d", 4));
         await waitForStatus(ctx, D, "d", { readyReplicas: 4 });
         const selector = { matchLabels: { app: "d" } };
         await ctx.create(PDB, "number", { spec: { minAvailable: 3, selector } });
@@ -43,7 +43,7 @@ export const CLUSTER: Scenario[] = [
         const statusCodes: string[] = [];
         for (const unhealthyPodEvictionPolicy of ["AlwaysAllow", "IfHealthyBudget"]) {
           const name = unhealthyPodEvictionPolicy.toLowerCase();
-          await ctx.create(D, name, replicated(name, 1, "unready"));
+          await ctx.create(D, name, buildReplicatedSpec(name, 1, "unready"));
           // A budget that the controller sees before the pod would get the event NoPods.
           await ctx.untilStatus(D, name, { replicas: 1 });
           await ctx.create(PDB, name, {
@@ -64,13 +64,13 @@ export const CLUSTER: Scenario[] = [
     name: "garbage: foreground, orphans, owners that are gone",
     steps: {
       async "in the foreground"(ctx) {
-        await ctx.create(D, "d", replicated("d", 2));
+        await ctx.create(D, "d", buildReplicatedSpec("d", 2));
         await waitForStatus(ctx, D, "d", { readyReplicas: 2 });
         await ctx.remove(D, "d", { propagationPolicy: "Foreground" });
         await ctx.waitForDeletion(D, "d");
       },
       async orphaned(ctx) {
-        await ctx.create(D, "o", replicated("o", 1));
+        await ctx.create(D, "o", buildReplicatedSpec("o", 1));
         await waitForStatus(ctx, D, "o", { readyReplicas: 1 });
         await ctx.remove(D, "o", { propagationPolicy: "Orphan" });
         await ctx.waitForDeletion(D, "o");
@@ -114,7 +114,7 @@ export const CLUSTER: Scenario[] = [
         await ctx.create("pods", "a", { spec: { containers: [{ name: "c", image: "run", resources }] } });
         await ctx.create("pods", "done", { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "succeed", resources }] } });
         await ctx.create("services", "s", { spec: { type: "NodePort", ports: [{ port: 80, nodePort: 31234 }], selector: { app: "x" } } });
-        await ctx.create(D, "d", replicated("d", 0));
+        await ctx.create(D, "d", buildReplicatedSpec("d", 0));
         await ctx.until("a terminated pod no longer counts", async () => (await ctx.get("resourcequotas", "q")).status.used.pods === "1");
       },
       async "usage is released"(ctx) {

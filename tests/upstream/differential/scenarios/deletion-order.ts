@@ -1,7 +1,7 @@
 // Scenarios about which pods a controller deletes when it has too many.
 import type { Scenario, ScenarioContext } from "../scenario.ts";
-import { on, podOf, waitUntilRunning } from "./pods.ts";
-import { replicated, template, waitForStatus } from "./templates.ts";
+import { buildPod, on, waitUntilRunning } from "./pods.ts";
+import { buildReplicatedSpec, template, waitForStatus } from "./templates.ts";
 
 const readySince = (ctx: ScenarioContext, name: string, lastTransitionTime: string) =>
   ctx.patch("pods/status", name, { status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime }] } });
@@ -13,11 +13,11 @@ export const DELETION_ORDER: Scenario[] = [
     steps: {
       async "two old pods share a node"(ctx) {
         for (const [name, node] of Object.entries({ old1: "n1", old2: "n1", young: "n2" })) {
-          await ctx.create("pods", name, podOf(on(node), { app: "r" }));
+          await ctx.create("pods", name, buildPod(on(node), { app: "r" }));
           await waitUntilRunning(ctx, name);
           if (name !== "young") await readySince(ctx, name, "2020-01-01T00:00:00Z");
         }
-        await ctx.create("replicasets", "r", replicated("r", 3));
+        await ctx.create("replicasets", "r", buildReplicatedSpec("r", 3));
         await waitForStatus(ctx, "replicasets", "r", { readyReplicas: 3 });
       },
       async "scaled down"(ctx) {

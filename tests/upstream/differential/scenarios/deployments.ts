@@ -1,5 +1,5 @@
 import type { Scenario } from "../scenario.ts";
-import { newImage, replicated, templateChange, waitForStatus } from "./templates.ts";
+import { buildReplicatedSpec, newImage, templateChange, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
 const complete = (replicas: number) => ({ replicas, updatedReplicas: replicas, readyReplicas: replicas, availableReplicas: replicas });
@@ -10,7 +10,7 @@ export const DEPLOYMENTS: Scenario[] = [
     name: "deployment: rollout, history, undo",
     steps: {
       async create(ctx) {
-        await ctx.create(D, "d", replicated("d", 1, "run", { revisionHistoryLimit: 1 }));
+        await ctx.create(D, "d", buildReplicatedSpec("d", 1, "run", { revisionHistoryLimit: 1 }));
         await waitForStatus(ctx, D, "d", complete(1));
       },
       async "another template"(ctx) {
@@ -35,7 +35,7 @@ export const DEPLOYMENTS: Scenario[] = [
     name: "deployment: paused",
     steps: {
       async create(ctx) {
-        await ctx.create(D, "d", replicated("d", 2, "run"));
+        await ctx.create(D, "d", buildReplicatedSpec("d", 2, "run"));
         await waitForStatus(ctx, D, "d", complete(2));
       },
       async "a new template and size meanwhile"(ctx) {
@@ -53,7 +53,7 @@ export const DEPLOYMENTS: Scenario[] = [
     name: "deployment: scaled during a rollout that hangs",
     steps: {
       async create(ctx) {
-        await ctx.create(D, "d", replicated("d", 10, "run", { strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } }));
+        await ctx.create(D, "d", buildReplicatedSpec("d", 10, "run", { strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } }));
         await waitForStatus(ctx, D, "d", complete(10));
       },
       async "a template that never gets ready"(ctx) {
@@ -78,7 +78,7 @@ export const DEPLOYMENTS: Scenario[] = [
     name: "deployment: progress deadline, Recreate",
     steps: {
       async "never ready"(ctx) {
-        await ctx.create(D, "late", replicated("late", 2, "unready", { progressDeadlineSeconds: 2 }));
+        await ctx.create(D, "late", buildReplicatedSpec("late", 2, "unready", { progressDeadlineSeconds: 2 }));
         await ctx.untilCondition(D, "late", "Progressing", "False");
       },
       async fixed(ctx) {
@@ -86,13 +86,13 @@ export const DEPLOYMENTS: Scenario[] = [
         await waitForStatus(ctx, D, "late", complete(2));
       },
       async Recreate(ctx) {
-        await ctx.create(D, "again", replicated("again", 2, "run", { strategy: { type: "Recreate" } }));
+        await ctx.create(D, "again", buildReplicatedSpec("again", 2, "run", { strategy: { type: "Recreate" } }));
         await waitForStatus(ctx, D, "again", complete(2));
         await ctx.patch(D, "again", templateChange("2"));
         await waitForStatus(ctx, D, "again", complete(2));
       },
       async "terminating pods are counted"(ctx) {
-        await ctx.create(D, "slow", replicated("slow", 2, "linger"));
+        await ctx.create(D, "slow", buildReplicatedSpec("slow", 2, "linger"));
         await waitForStatus(ctx, D, "slow", complete(2));
         await ctx.patch(D, "slow", { spec: { replicas: 1 } });
         await waitForStatus(ctx, D, "slow", { ...complete(1), terminatingReplicas: 1 });
@@ -106,7 +106,7 @@ export const DEPLOYMENTS: Scenario[] = [
         await waitForStatus(ctx, D, "slow", { ...complete(1), terminatingReplicas: 0 });
       },
       async minReadySeconds(ctx) {
-        await ctx.create(D, "waits", replicated("waits", 1, "run", { minReadySeconds: 3 }));
+        await ctx.create(D, "waits", buildReplicatedSpec("waits", 1, "run", { minReadySeconds: 3 }));
         await waitForStatus(ctx, D, "waits", complete(1));
       },
     },

@@ -1,7 +1,7 @@
 // Which devices the scheduler chooses, and what it says if it finds none. Each case has a driver and a class with its own name.
 import type { Json } from "../api.ts";
 import type { Scenario, ScenarioContext } from "../scenario.ts";
-import { on, podOf } from "./pods.ts";
+import { buildPod, on } from "./pods.ts";
 
 interface Case {
   /** A pool that is incomplete or invalid concerns all claims on its node, so such cases have other nodes than n1. */
@@ -84,7 +84,7 @@ async function publishDevices(ctx: ScenarioContext, name: string, { node = "n1",
 }
 
 const create = (ctx: ScenarioContext, name: string, claim: string, node = "n1") =>
-  ctx.create("pods", name, podOf({ ...on(node), resourceClaims: [{ name: "d", resourceClaimName: claim }] }));
+  ctx.create("pods", name, buildPod({ ...on(node), resourceClaims: [{ name: "d", resourceClaimName: claim }] }));
 
 /** Creates a pod, and waits until the scheduler has scheduled it or marked it unschedulable. */
 async function createAndAwaitScheduling(ctx: ScenarioContext, name: string, claim: string, node?: string): Promise<void> {

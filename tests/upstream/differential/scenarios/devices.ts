@@ -1,5 +1,5 @@
 import type { Scenario, ScenarioContext } from "../scenario.ts";
-import { podOf, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
+import { buildPod, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
 
 const CLAIMS = "resourceclaims";
 const TEMPLATES = "resourceclaimtemplates";
@@ -8,7 +8,10 @@ const devices = (ctx: ScenarioContext, count: number) => ({
   devices: { requests: [{ name: "r", exactly: { deviceClassName: ctx.namespace, count } }] },
 });
 const using = (source: object) =>
-  podOf({ resourceClaims: [{ name: "d", ...source }], containers: [{ name: "c", image: "run", resources: { claims: [{ name: "d" }] } }] });
+  buildPod({
+    resourceClaims: [{ name: "d", ...source }],
+    containers: [{ name: "c", image: "run", resources: { claims: [{ name: "d" }] } }],
+  });
 
 export const DEVICES: Scenario[] = [
   {

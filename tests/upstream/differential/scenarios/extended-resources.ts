@@ -1,6 +1,6 @@
 // Extended resources that the devices of a class provide.
 import type { Scenario } from "../scenario.ts";
-import { podOf, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
+import { buildPod, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
 
 const CARD = "example.com/card";
 const IMPLICIT = "deviceclass.resource.kubernetes.io/card";
@@ -31,11 +31,11 @@ export const EXTENDED_RESOURCES: Scenario[] = [
       async "init containers share devices with later containers"(ctx) {
         const initContainers = [containerWith("three", { [CARD]: 3 }), containerWith("one", { [CARD]: 1 })];
         const containers = [containerWith("named", { [CARD]: 2 }), containerWith("implicit", { [IMPLICIT]: 1 })];
-        await ctx.create("pods", "many", podOf({ initContainers, containers }));
+        await ctx.create("pods", "many", buildPod({ initContainers, containers }));
         await waitUntilRunning(ctx, "many");
       },
       async "too few devices are left"(ctx) {
-        await ctx.create("pods", "late", podOf({ containers: [containerWith("c", { [CARD]: 3 })] }));
+        await ctx.create("pods", "late", buildPod({ containers: [containerWith("c", { [CARD]: 3 })] }));
         await waitUntilUnschedulable(ctx, "late");
       },
       async "the first pod is deleted"(ctx) {

@@ -1,7 +1,7 @@
 // Scenarios in which a controller's writes are rejected, or another client modifies the objects it manages.
 import type { Scenario, ScenarioContext } from "../scenario.ts";
-import { podOf } from "./pods.ts";
-import { replicated, selector, template, templateChange, waitForStatus } from "./templates.ts";
+import { buildPod } from "./pods.ts";
+import { buildReplicatedSpec, selector, template, templateChange, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
 const HPA = "horizontalpodautoscalers";
@@ -19,11 +19,11 @@ export const INTERFERENCE: Scenario[] = [
     steps: {
       async "with a progress deadline"(ctx) {
         await forbid(ctx, "replicasets.apps");
-        await ctx.create(D, "timed", replicated("timed", 1));
+        await ctx.create(D, "timed", buildReplicatedSpec("timed", 1));
         await ctx.untilCondition(D, "timed", "Progressing", "False");
       },
       async "without one"(ctx) {
-        await ctx.create(D, "endless", replicated("endless", 1, "run", { progressDeadlineSeconds: NO_DEADLINE }));
+        await ctx.create(D, "endless", buildReplicatedSpec("endless", 1, "run", { progressDeadlineSeconds: NO_DEADLINE }));
       },
     },
   },
@@ -40,7 +40,7 @@ export const INTERFERENCE: Scenario[] = [
     name: "mishap: a replica set has a long history of revisions",
     steps: {
       async "two templates"(ctx) {
-        await ctx.create(D, "d", replicated("d", 1));
+        await ctx.create(D, "d", buildReplicatedSpec("d", 1));
         await waitForStatus(ctx, D, "d", ONE);
         const [{ metadata }] = await ctx.list("replicasets");
         const annotations = { "deployment.kubernetes.io/revision-history": Array(500).fill("100").join(",") };
@@ -72,7 +72,7 @@ export const INTERFERENCE: Scenario[] = [
     name: "mishap: a pod without a node is deleted, but has a finalizer",
     steps: {
       async "it fails"(ctx) {
-        await ctx.create("pods", "p", { ...podOf({ schedulerName: "none" }), metadata: { finalizers: ["example.com/hold"] } });
+        await ctx.create("pods", "p", { ...buildPod({ schedulerName: "none" }), metadata: { finalizers: ["example.com/hold"] } });
         await ctx.remove("pods", "p");
         await ctx.untilStatus("pods", "p", { phase: "Failed" });
       },
@@ -86,7 +86,7 @@ export const INTERFERENCE: Scenario[] = [
     steps: {
       async create(ctx) {
         const claim = { accessModes: ["ReadWriteOnce"], storageClassName: "", resources: { requests: { storage: "1Gi" } } };
-        const body = replicated("s", 1, "run", {
+        const body = buildReplicatedSpec("s", 1, "run", {
           volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
         });
         body.spec.template.spec.nodeName = "n1";
@@ -122,7 +122,7 @@ export const INTERFERENCE: Scenario[] = [
           external: { type: "External", external: { metric, target: { type: "Value", value: "1" } } },
         };
         for (const [name, each] of Object.entries(metrics)) {
-          await ctx.create(D, name, replicated(name, 1));
+          await ctx.create(D, name, buildReplicatedSpec(name, 1));
           await waitForStatus(ctx, D, name, ONE);
           const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name };
           await ctx.create(HPA, name, { spec: { scaleTargetRef, maxReplicas: 2, metrics: [each] } });

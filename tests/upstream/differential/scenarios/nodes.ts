@@ -1,6 +1,6 @@
 import type { Scenario } from "../scenario.ts";
 import { nodeObject } from "../side.ts";
-import { replicated, waitForStatus } from "./templates.ts";
+import { buildReplicatedSpec, waitForStatus } from "./templates.ts";
 
 /** Tolerations with a short time limit for the two taints that unreachable and NotReady nodes get. */
 const shortTolerations = ["not-ready", "unreachable"].map((name) => ({
@@ -19,7 +19,7 @@ export const NODES_THAT_FAIL: Scenario[] = [
         const labels = { scenario: ctx.namespace, own: "yes" };
         await ctx.api.post("api/v1/nodes", nodeObject("n9", { labels }));
         const spec = { nodeSelector: { own: "yes" }, tolerations: shortTolerations };
-        const body = replicated("d", 2);
+        const body = buildReplicatedSpec("d", 2);
         Object.assign(body.spec.template.spec, spec);
         await ctx.create("replicasets", "d", body);
         await waitForStatus(ctx, "replicasets", "d", { readyReplicas: 2 });

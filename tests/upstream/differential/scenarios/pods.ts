@@ -4,7 +4,7 @@ import type { ScenarioContext } from "../scenario.ts";
 
 export const HOST = "kubernetes.io/hostname";
 
-export const podOf = (spec: object = {}, labels: object = {}): Json => ({
+export const buildPod = (spec: object = {}, labels: object = {}): Json => ({
   metadata: { labels },
   spec: { containers: [{ name: "c", image: "run" }], ...spec },
 });

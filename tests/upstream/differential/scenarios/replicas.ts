@@ -1,6 +1,6 @@
 import type { Json } from "../api.ts";
 import type { Scenario } from "../scenario.ts";
-import { replicated, template, waitForStatus } from "./templates.ts";
+import { buildReplicatedSpec, template, waitForStatus } from "./templates.ts";
 
 const RS = "replicasets";
 const RC = "replicationcontrollers";
@@ -14,7 +14,7 @@ export const REPLICAS: Scenario[] = [
       async "adopts a pod that was there"(ctx) {
         await ctx.create("pods", "early", barePod("r"));
         await ctx.untilStatus("pods", "early", { phase: "Running" });
-        await ctx.create(RS, "r", replicated("r", 3));
+        await ctx.create(RS, "r", buildReplicatedSpec("r", 3));
         await waitForStatus(ctx, RS, "r", ready(3));
       },
       async "a pod that loses its label"(ctx) {
@@ -35,7 +35,7 @@ export const REPLICAS: Scenario[] = [
         await ctx.waitForDeletion(RS, "r");
       },
       async "adopted by the next"(ctx) {
-        await ctx.create(RS, "r2", replicated("r", 1));
+        await ctx.create(RS, "r2", buildReplicatedSpec("r", 1));
         await waitForStatus(ctx, RS, "r2", ready(1));
       },
     },
@@ -46,7 +46,7 @@ export const REPLICAS: Scenario[] = [
       async "the quota is exceeded"(ctx) {
         await ctx.create("resourcequotas", "q", { spec: { hard: { pods: "1" } } });
         await ctx.until("the quota is counted", async () => (await ctx.get("resourcequotas", "q")).status?.used?.pods === "0");
-        await ctx.create(RS, "r", replicated("r", 2));
+        await ctx.create(RS, "r", buildReplicatedSpec("r", 2));
         await ctx.untilCondition(RS, "r", "ReplicaFailure");
       },
       async "scaled down to fit the quota"(ctx) {

@@ -1,7 +1,7 @@
 import type { Scenario } from "../scenario.ts";
 import { NODES } from "../side.ts";
-import { on, podOf } from "./pods.ts";
-import { replicated, template, waitForStatus } from "./templates.ts";
+import { buildPod, on } from "./pods.ts";
+import { buildReplicatedSpec, template, waitForStatus } from "./templates.ts";
 
 const ports = [{ name: "http", port: 80, targetPort: 8080 }];
 
@@ -11,7 +11,7 @@ export const SERVICES: Scenario[] = [
     steps: {
       async "ready pods"(ctx) {
         await ctx.create("services", "s", { spec: { selector: { app: "d" }, ports } });
-        await ctx.create("deployments", "d", replicated("d", 2));
+        await ctx.create("deployments", "d", buildReplicatedSpec("d", 2));
         await waitForStatus(ctx, "deployments", "d", { readyReplicas: 2 });
       },
       async "one that isn't ready"(ctx) {
@@ -53,7 +53,7 @@ export const SERVICES: Scenario[] = [
     steps: {
       async "of the same zone"(ctx) {
         for (const node of NODES) {
-          await ctx.create("pods", `on-${node}`, podOf(on(node), { app: "near" }));
+          await ctx.create("pods", `on-${node}`, buildPod(on(node), { app: "near" }));
           await ctx.untilStatus("pods", `on-${node}`, { phase: "Running" });
         }
         await ctx.create("services", "near", { spec: { selector: { app: "near" }, ports, trafficDistribution: "PreferSameZone" } });
@@ -63,7 +63,7 @@ export const SERVICES: Scenario[] = [
         await ctx.patch("services", "near", { spec: { trafficDistribution: "PreferSameNode" } });
       },
       async "a terminating pod still serves"(ctx) {
-        await ctx.create("pods", "ends", podOf({ ...on("n1"), containers: [{ name: "c", image: "linger" }] }, { app: "near" }));
+        await ctx.create("pods", "ends", buildPod({ ...on("n1"), containers: [{ name: "c", image: "linger" }] }, { app: "near" }));
         await ctx.untilStatus("pods", "ends", { phase: "Running" });
         await ctx.remove("pods", "ends");
       },

@@ -1,10 +1,10 @@
 import type { Scenario } from "../scenario.ts";
-import { newImage, replicated, templateChange, waitForStatus } from "./templates.ts";
+import { buildReplicatedSpec, newImage, templateChange, waitForStatus } from "./templates.ts";
 
 const S = "statefulsets";
 const ready = (replicas: number) => ({ replicas, readyReplicas: replicas });
 const set = (name: string, replicas: number, image = "run", more: object = {}) =>
-  replicated(name, replicas, image, { serviceName: name, ...more });
+  buildReplicatedSpec(name, replicas, image, { serviceName: name, ...more });
 const claims = [
   {
     metadata: { name: "data" },

@@ -10,7 +10,7 @@ export const template = (app: string, image = "run", spec: object = {}): Json =>
 export const selector = (app: string): object => ({ matchLabels: { app } });
 
 /** Returns the spec of an object that keeps `replicas` pods of a template. */
-export const replicated = (app: string, replicas: number, image = "run", more: object = {}): Json => ({
+export const buildReplicatedSpec = (app: string, replicas: number, image = "run", more: object = {}): Json => ({
   spec: { replicas, selector: selector(app), template: template(app, image), ...more },
 });
 

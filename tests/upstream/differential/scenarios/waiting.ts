@@ -1,6 +1,6 @@
 // Pending pods, and the cluster events that must requeue them.
 import type { Scenario, ScenarioContext } from "../scenario.ts";
-import { HOST, on, podOf, requesting, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
+import { buildPod, HOST, on, requesting, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
 
 const RACK = "example.com/rack";
 
@@ -23,7 +23,7 @@ async function awaitingVolume(ctx: ScenarioContext, name: string, node: string):
     (await ctx.list("events")).some(({ reason, involvedObject }) => reason === "WaitForFirstConsumer" && involvedObject.name === name),
   );
   const volumes = [{ name: "v", persistentVolumeClaim: { claimName: name } }];
-  await ctx.create("pods", name, podOf({ ...on(node), volumes, tolerations: [{ operator: "Exists" }] }));
+  await ctx.create("pods", name, buildPod({ ...on(node), volumes, tolerations: [{ operator: "Exists" }] }));
   await ctx.until(`claim ${name} has a node`, async () => {
     const { metadata } = await ctx.get("persistentvolumeclaims", name);
     return metadata.annotations?.["volume.kubernetes.io/selected-node"] === node;
@@ -39,13 +39,13 @@ export const WAITING: Scenario[] = [
       async "nothing, if the node must have two names"(ctx) {
         const matchFields = ["n1", "n2"].map((name) => ({ key: "metadata.name", operator: "In", values: [name] }));
         const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] } };
-        await ctx.create("pods", "torn", podOf({ affinity: { nodeAffinity } }));
+        await ctx.create("pods", "torn", buildPod({ affinity: { nodeAffinity } }));
         await waitUntilUnschedulable(ctx, "torn");
         await ctx.remove("pods", "torn");
       },
       async "a class of devices for the pod's resource"(ctx) {
         const containers = [{ name: "c", image: "run", resources: { limits: { "example.com/toy": "1" } } }];
-        await ctx.create("pods", "toy", podOf({ containers }));
+        await ctx.create("pods", "toy", buildPod({ containers }));
         await waitUntilUnschedulable(ctx, "toy");
         await ctx.create("deviceclasses", "toy", { spec: { extendedResourceName: "example.com/toy" } });
         await waitForEventMessage(ctx, "cannot allocate all claims");
@@ -53,7 +53,7 @@ export const WAITING: Scenario[] = [
         await ctx.remove("deviceclasses", "toy");
       },
       async "its failure, if the pod is deleted and waits for a finalizer"(ctx) {
-        const pod = podOf({ nodeSelector: { [RACK]: "late" } });
+        const pod = buildPod({ nodeSelector: { [RACK]: "late" } });
         await ctx.create("pods", "leaving", { ...pod, metadata: { finalizers: ["example.com/keep"] } });
         await waitUntilUnschedulable(ctx, "leaving");
         await ctx.remove("pods", "leaving");
@@ -66,9 +66,9 @@ export const WAITING: Scenario[] = [
         await spareNode(ctx, "empty");
         const labelSelector = { matchLabels: { app: "s" } };
         const topologySpreadConstraints = [{ maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector }];
-        await ctx.create("pods", "first", podOf({ topologySpreadConstraints }, { app: "s" }));
+        await ctx.create("pods", "first", buildPod({ topologySpreadConstraints }, { app: "s" }));
         await waitUntilRunning(ctx, "first");
-        await ctx.create("pods", "second", podOf({ topologySpreadConstraints }, { app: "s" }));
+        await ctx.create("pods", "second", buildPod({ topologySpreadConstraints }, { app: "s" }));
         await waitUntilUnschedulable(ctx, "second");
         await ctx.remove("nodes", "empty");
         await waitUntilRunning(ctx, "second");
@@ -79,13 +79,17 @@ export const WAITING: Scenario[] = [
         for (const name of ["left", "right"]) await spareNode(ctx, name);
         const containers = [{ name: "c", image: "linger", resources: { requests: { cpu: "1" } } }];
         await ctx.create("priorityclasses", "boss", { value: 9 });
-        await ctx.create("pods", "victim", podOf({ nodeName: "left", tolerations, containers }));
-        await ctx.create("pods", "one", podOf({ nodeName: "right", tolerations }, { app: "b" }));
+        await ctx.create("pods", "victim", buildPod({ nodeName: "left", tolerations, containers }));
+        await ctx.create("pods", "one", buildPod({ nodeName: "right", tolerations }, { app: "b" }));
         for (const name of ["victim", "one"]) await waitUntilRunning(ctx, name);
-        await ctx.create("pods", "boss", podOf(requesting("1", { ...on("left"), tolerations, priorityClassName: "boss" }), { app: "b" }));
+        await ctx.create(
+          "pods",
+          "boss",
+          buildPod(requesting("1", { ...on("left"), tolerations, priorityClassName: "boss" }), { app: "b" }),
+        );
         await ctx.untilStatus("pods", "boss", { nominatedNodeName: "left" });
         const spread = { maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector: { matchLabels: { app: "b" } } };
-        await ctx.create("pods", "two", podOf(requesting("1", { tolerations, topologySpreadConstraints: [spread] }), { app: "b" }));
+        await ctx.create("pods", "two", buildPod(requesting("1", { tolerations, topologySpreadConstraints: [spread] }), { app: "b" }));
         await waitUntilUnschedulable(ctx, "two");
       },
       async "these pods are deleted"(ctx) {

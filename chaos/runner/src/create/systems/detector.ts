@@ -121,7 +121,7 @@ export class Detector {
 const secretText = ({ name, key }: SecretKey): string => `the key ${key} of the Secret ${name}`;
 
 /** Refuses a setup for which no working file can be written. @param why completes "because" */
-export function unsupported(why: string): never {
+export function refuseUnsupported(why: string): never {
   throw new AnswerError(
     `no workload can be proposed, because ${why}. Use --system none to test only that the pods recover, and add a workload by hand`,
   );

@@ -1,4 +1,4 @@
-import { unsupported } from "./detector.ts";
+import { refuseUnsupported } from "./detector.ts";
 import type { System } from "./system.ts";
 
 const PORT = 2379;
@@ -11,7 +11,7 @@ export const etcd: System = {
   port: PORT,
   async propose(servers, detector) {
     const [server] = servers;
-    if (/listen.client.urls[=: ]+"?https/i.test(server.configuration)) unsupported("the server uses TLS");
+    if (/listen.client.urls[=: ]+"?https/i.test(server.configuration)) refuseUnsupported("the server uses TLS");
     const endpoints = await detector.addresses(servers, detector.port(server, PORT));
     const password = await detector.password(server, server.setting("ETCD_ROOT_PASSWORD"));
     if (password) detector.notes.push("Clients log in as root.");

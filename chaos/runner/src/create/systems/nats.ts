@@ -1,5 +1,5 @@
 import type { Server } from "../server.ts";
-import { type Detector, unsupported } from "./detector.ts";
+import { type Detector, refuseUnsupported } from "./detector.ts";
 import type { System } from "./system.ts";
 
 const PORT = 4222;
@@ -13,8 +13,9 @@ export const nats: System = {
   port: PORT,
   async propose(servers, detector) {
     const [server] = servers;
-    if (!/\bjetstream\b|\s--?js\b/.test(server.configuration)) unsupported("neither its arguments nor its ConfigMaps enable JetStream");
-    if (/--tls|\btls"?\s*:?\s*\{/.test(server.configuration)) unsupported("the server uses TLS");
+    if (!/\bjetstream\b|\s--?js\b/.test(server.configuration))
+      refuseUnsupported("neither its arguments nor its ConfigMaps enable JetStream");
+    if (/--tls|\btls"?\s*:?\s*\{/.test(server.configuration)) refuseUnsupported("the server uses TLS");
     const addresses = await detector.addresses(servers, detector.port(server, PORT));
     return { workload: { nats: { servers: addresses, replicas: Math.min(servers.length, MAX_REPLICAS), ...loginOf(server, detector) } } };
   },
@@ -26,7 +27,7 @@ function loginOf(server: Server, detector: Detector): { token?: string } {
   const setting = variable && server.setting(variable);
   if (setting) return { token: detector.reference("token", setting) };
   if (/\b(authorization|accounts|operator)"?\s*[:={]|--(user|auth)\b/.test(server.configuration)) {
-    unsupported("the server requires credentials other than a token from a variable");
+    refuseUnsupported("the server requires credentials other than a token from a variable");
   }
   detector.notes.push("Clients send no credentials, because the configuration requires none.");
   return {};

@@ -1,5 +1,5 @@
 import type { Server } from "../server.ts";
-import { type Detector, unsupported } from "./detector.ts";
+import { type Detector, refuseUnsupported } from "./detector.ts";
 import type { System } from "./system.ts";
 
 const PORT = 5432;
@@ -49,7 +49,7 @@ async function loginOf(server: Server, detector: Detector) {
 /** The pods have no credentials. The operator writes those of the application's user to the Secret CLUSTER-app. */
 async function cloudNativeLogin(server: Server, detector: Detector) {
   const name = `${server.pod.metadata.labels?.["cnpg.io/cluster"]}-app`;
-  if (!server.inventory.secretKeys.has(name)) unsupported(`CloudNativePG's Secret ${name} doesn't exist`);
+  if (!server.inventory.secretKeys.has(name)) refuseUnsupported(`CloudNativePG's Secret ${name} doesn't exist`);
   const field = (what: string, key: string) =>
     detector.reference(what, { variable: key, secret: { name, key } }, "which CloudNativePG has written");
   return { username: field("username", "username"), password: field("password", "password"), database: field("database", "dbname") };

@@ -1,6 +1,6 @@
 import { isNonEmpty, type NonEmpty } from "@flotilla/base";
-import { instanceOf, Server, type Setting } from "../server.ts";
-import { type Detector, unsupported } from "./detector.ts";
+import { findInstance, Server, type Setting } from "../server.ts";
+import { type Detector, refuseUnsupported } from "./detector.ts";
 import type { System } from "./system.ts";
 
 const PORT = 6379;
@@ -26,8 +26,8 @@ export const redis: System = {
     const [server] = servers;
     const { imageName, configuration } = server;
     if (imageName.endsWith("-cluster") || /cluster-enabled\s+"?yes/.test(configuration))
-      unsupported("the client doesn't support Redis Cluster");
-    if (/_TLS_ENABLED=(yes|true)|tls-port\s+"?[1-9]/.test(configuration)) unsupported("the server uses TLS");
+      refuseUnsupported("the client doesn't support Redis Cluster");
+    if (/_TLS_ENABLED=(yes|true)|tls-port\s+"?[1-9]/.test(configuration)) refuseUnsupported("the server uses TLS");
     // redis-ha calls it AUTH.
     const setting = server.setting(...PASSWORD_VARIABLES, "AUTH");
     const password = await detector.password(server, setting);
@@ -37,7 +37,7 @@ export const redis: System = {
       const route = await detector.routeToPrimary(servers, port);
       return { workload: { redis: { host: route.service, port: route.port, password } }, primary: { service: route.service } };
     }
-    if (password && !setting) unsupported("no variable of the server has the password, with which redis-cli could ask for its role");
+    if (password && !setting) refuseUnsupported("no variable of the server has the password, with which redis-cli could ask for its role");
     const { host, sentinel, failoverSeconds } = await proposeSentinel(sentinels, detector);
     const primary = { container: server.container.name, command: ["sh", "-c", roleCommand(server, port, setting)] };
     return { workload: { singlePrimary: true, redis: { host, password, sentinel } }, primary, failoverSeconds };
@@ -49,10 +49,10 @@ function sentinelsOf([{ pod, inventory }]: NonEmpty<Server>): Server[] {
   const sidecars = Server.allOf(pod, inventory).filter(isSentinel);
   if (sidecars.length > 0) return sidecars;
   const all = inventory.pods.flatMap((other) => Server.allOf(other, inventory)).filter(isSentinel);
-  const own = all.filter((sentinel) => instanceOf(pod) !== undefined && instanceOf(sentinel.pod) === instanceOf(pod));
-  const [unrelated] = all.filter((sentinel) => instanceOf(sentinel.pod) === undefined || instanceOf(pod) === undefined);
+  const own = all.filter((sentinel) => findInstance(pod) !== undefined && findInstance(sentinel.pod) === findInstance(pod));
+  const [unrelated] = all.filter((sentinel) => findInstance(sentinel.pod) === undefined || findInstance(pod) === undefined);
   if (own.length === 0 && unrelated) {
-    unsupported(
+    refuseUnsupported(
       `no label such as app.kubernetes.io/instance tells whether the Sentinel ${unrelated.pod.metadata.name} monitors these servers`,
     );
   }

@@ -1,6 +1,6 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { forbids, requires } from "../rules.ts";
-import { choice, described, duration, list, object, texts } from "../schema.ts";
+import { choice, duration, list, object, texts, withDescription } from "../schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "../selector.ts";
 
 export interface IoChaos extends PodTargets {
@@ -32,7 +32,7 @@ const METHODS = [
 const inBothCases = (methods: readonly string[]): string[] => [...methods, ...methods.map((method) => method.toUpperCase())];
 
 /** Returns the affected methods in lower case, or [] for all of them. */
-export const methodsOf = ({ action, methods = [] }: IoChaos): string[] =>
+export const getMethods = ({ action, methods = [] }: IoChaos): string[] =>
   action === "full" ? ["write"] : methods.map((method) => method.toLowerCase());
 
 /** The API server only accepts rules with a bounded cost, so lists and strings with rules need a limit. */
@@ -48,33 +48,33 @@ const MAX_CORRUPTED_BYTES = 1000;
 const integer = (minimum: number, maximum = Number.MAX_SAFE_INTEGER): JsonSchema => ({ type: "integer", minimum, maximum });
 const path: JsonSchema = { type: "string", minLength: 1, maxLength: PATH_MAX };
 const time = (description: string) =>
-  described(
+  withDescription(
     description,
-    object({ sec: described("Unix time in seconds.", integer(0)), nsec: described("Nanoseconds.", integer(0, 999_999_999)) }, [
+    object({ sec: withDescription("Unix time in seconds.", integer(0)), nsec: withDescription("Nanoseconds.", integer(0, 999_999_999)) }, [
       "sec",
       "nsec",
     ]),
   );
 
 const ATTRIBUTES = object({
-  ino: described("The inode number.", integer(0)),
-  size: described("The size in bytes.", integer(0)),
-  blocks: described("The number of 512-byte blocks.", integer(0)),
+  ino: withDescription("The inode number.", integer(0)),
+  size: withDescription("The size in bytes.", integer(0)),
+  blocks: withDescription("The number of 512-byte blocks.", integer(0)),
   atime: time("The time of the last access."),
   mtime: time("The time of the last modification."),
   ctime: time("The time of the last status change."),
-  perm: described("The permission bits, in decimal: 72 is `--x--x---`.", integer(0, 0o7777)),
-  nlink: described("The number of hard links.", integer(0, MAX_UINT32)),
-  uid: described("The owner's ID.", integer(0, MAX_UINT32 - 1)),
-  gid: described("The group's ID.", integer(0, MAX_UINT32 - 1)),
-  rdev: described("The number of a device file.", integer(0, MAX_UINT32)),
+  perm: withDescription("The permission bits, in decimal: 72 is `--x--x---`.", integer(0, 0o7777)),
+  nlink: withDescription("The number of hard links.", integer(0, MAX_UINT32)),
+  uid: withDescription("The owner's ID.", integer(0, MAX_UINT32 - 1)),
+  gid: withDescription("The group's ID.", integer(0, MAX_UINT32 - 1)),
+  rdev: withDescription("The number of a device file.", integer(0, MAX_UINT32)),
 });
 
 const MISTAKE = object(
   {
-    filling: described("What replaces the data.", choice("zero", "random")),
-    maxOccurrences: described("The maximum number of ranges that are replaced in one operation.", integer(1, 1000)),
-    maxLength: described("The maximum length of a range, in bytes.", integer(1, 65_536)),
+    filling: withDescription("What replaces the data.", choice("zero", "random")),
+    maxOccurrences: withDescription("The maximum number of ranges that are replaced in one operation.", integer(1, 1000)),
+    maxLength: withDescription("The maximum length of a range, in bytes.", integer(1, 65_536)),
   },
   ["filling", "maxOccurrences", "maxLength"],
 );
@@ -90,28 +90,37 @@ const limitMethods = (action: string, methods: readonly string[]) => ({
   fieldPath: ".methods",
 });
 
-export const IO_CHAOS: JsonSchema = described(
+export const IO_CHAOS: JsonSchema = withDescription(
   "Injects disk faults into a pod's volume, or into the data directory of an etcd member.",
   object(
     {
       ...POD_TARGETS,
-      action: described(
+      action: withDescription(
         "`latency` delays operations, `fault` makes them fail, `attrOverride` changes the attributes of files, and `mistake` the data that is read or written. Flotilla adds `full`, a disk without free space, and `corrupt` and `truncate`, which damage existing files once.",
         choice("latency", "fault", "attrOverride", "mistake", "full", "corrupt", "truncate"),
       ),
-      volumePath: described("The `mountPath` of the volume.", { ...path, pattern: "^/[^\\n]*$" }),
-      containerNames: described("The containers to target. Defaults to the first one that mounts the volume.", { ...texts, minItems: 1 }),
-      path: described("The affected files, as a glob of paths in the container with `*`, `?` and `**`. Defaults to all.", path),
-      methods: described("The affected operations. Defaults to all.", { ...list(choice(...inBothCases(METHODS))), maxItems: MAX_METHODS }),
-      percent: described("The percentage of matching operations that are affected, or of files for `corrupt` and `truncate`.", {
+      volumePath: withDescription("The `mountPath` of the volume.", { ...path, pattern: "^/[^\\n]*$" }),
+      containerNames: withDescription("The containers to target. Defaults to the first one that mounts the volume.", {
+        ...texts,
+        minItems: 1,
+      }),
+      path: withDescription("The affected files, as a glob of paths in the container with `*`, `?` and `**`. Defaults to all.", path),
+      methods: withDescription("The affected operations. Defaults to all.", {
+        ...list(choice(...inBothCases(METHODS))),
+        maxItems: MAX_METHODS,
+      }),
+      percent: withDescription("The percentage of matching operations that are affected, or of files for `corrupt` and `truncate`.", {
         ...integer(1, 100),
         default: 100,
       }),
-      delay: described("The delay of each operation, for `latency`.", { ...duration, maxLength: 64 }),
-      errno: described("The error for `fault`, such as 5 (EIO), 28 (ENOSPC) or 30 (EROFS).", integer(1, MAX_ERRNO)),
-      attr: described("The attributes for `attrOverride`.", { ...ATTRIBUTES, minProperties: 1 }),
-      mistake: described("How `mistake` changes the data.", MISTAKE),
-      bytes: described("How many bytes of each file `corrupt` changes, or `truncate` removes from its end. Defaults to 1.", integer(1)),
+      delay: withDescription("The delay of each operation, for `latency`.", { ...duration, maxLength: 64 }),
+      errno: withDescription("The error for `fault`, such as 5 (EIO), 28 (ENOSPC) or 30 (EROFS).", integer(1, MAX_ERRNO)),
+      attr: withDescription("The attributes for `attrOverride`.", { ...ATTRIBUTES, minProperties: 1 }),
+      mistake: withDescription("How `mistake` changes the data.", MISTAKE),
+      bytes: withDescription(
+        "How many bytes of each file `corrupt` changes, or `truncate` removes from its end. Defaults to 1.",
+        integer(1),
+      ),
     },
     ["action", "volumePath", "mode", "selector"],
     [

@@ -1,9 +1,9 @@
 import { posix } from "node:path";
 import type { Container, Pod } from "@flotilla/api";
 import type { Fault, VolumeFault } from "@flotilla/rpc/control";
-import { idOf, requireContainers } from "../components.ts";
+import { getPodId, requireContainers } from "../components.ts";
 import { NoTargetError } from "../fault-kind.ts";
-import { type IoChaos, methodsOf } from "./schema.ts";
+import { getMethods, type IoChaos } from "./schema.ts";
 
 /** services/kubelet/src/volumes/faultfs.ts reads it. */
 const ANNOTATION = "flotilla.dev/disk-faults";
@@ -26,11 +26,11 @@ export function volumeFault(spec: IoChaos, pod: Pod, kind: VolumeFault["kind"]):
   if (containers.length < new Set(spec.containerNames ?? [""]).size) {
     const all = pod.spec?.containers.flatMap((each) => mountPathsOf(each).map((path) => `${path} in ${each.name}`)) ?? [];
     const where = spec.containerNames ? ` in ${spec.containerNames.join(" and ")}` : "";
-    throw new NoTargetError(`${idOf(pod)} mounts no volume at ${volumePath}${where}; it has ${all.join(", ") || "none"}`);
+    throw new NoTargetError(`${getPodId(pod)} mounts no volume at ${volumePath}${where}; it has ${all.join(", ") || "none"}`);
   }
   for (const container of containers) {
     const problem = kind?.$case === "damage" ? damageProblem(pod, container, volumePath) : faultFsProblem(spec, pod, container, volumePath);
-    if (problem) throw new NoTargetError(`${idOf(pod)}: ${problem}`);
+    if (problem) throw new NoTargetError(`${getPodId(pod)}: ${problem}`);
   }
   const { namespace = "", name = "" } = pod.metadata;
   const value = { node: pod.spec?.nodeName ?? "", namespace, pod: name, containers: containers.map(({ name }) => name), volumePath, kind };
@@ -51,7 +51,7 @@ function faultFsProblem(spec: IoChaos, pod: Pod, container: Container, volumePat
   }
   // The kernel detaches the mounts below a name whose lookup fails.
   const nested = mountPathsOf(container).find((path) => path.startsWith(`${volumePath}/`));
-  const methods = methodsOf(spec);
+  const methods = getMethods(spec);
   if (nested && spec.action === "fault" && (methods.length === 0 || methods.includes("lookup"))) {
     return `a failed lookup would unmount the volume at ${nested}; set methods to a list without lookup`;
   }

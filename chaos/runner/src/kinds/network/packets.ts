@@ -2,7 +2,7 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
 import { durationToMs } from "../duration.ts";
 import { forbids, requires } from "../rules.ts";
-import { choice, described, duration, object } from "../schema.ts";
+import { choice, duration, object, withDescription } from "../schema.ts";
 
 /** The packet impairments, in Chaos Mesh's format. Percentages are strings. */
 export interface PacketSpec {
@@ -31,17 +31,17 @@ const BYTES: Record<string, number> = {
   gbps: 1e9,
   tbps: 1e12,
 };
-const percent: JsonSchema = described('The percentage of packets to affect, as a string such as "12.5".', {
+const percent: JsonSchema = withDescription('The percentage of packets to affect, as a string such as "12.5".', {
   type: "string",
   pattern: "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$",
 });
-const correlation: JsonSchema = described("How much the outcome for a packet depends on that for the previous one, in percent.", {
+const correlation: JsonSchema = withDescription("How much the outcome for a packet depends on that for the previous one, in percent.", {
   ...percent,
   default: "0",
 });
 /** Chaos Mesh ignores the case of units, so "1Mbps" is a megabyte per second, as for tc. */
 const anyCase = (unit: string): string => [...unit].map((letter) => `[${letter}${letter.toUpperCase()}]`).join("");
-const rate: JsonSchema = described("The rate with a unit of tc, such as `10mbit` (bits per second) or `1mbps` (bytes per second).", {
+const rate: JsonSchema = withDescription("The rate with a unit of tc, such as `10mbit` (bits per second) or `1mbps` (bytes per second).", {
   type: "string",
   pattern: `^[1-9][0-9]* ?(${Object.keys(BYTES).map(anyCase).join("|")})$`,
 });
@@ -60,24 +60,24 @@ export const percentRule = (field: string): Rule => ({
 });
 
 export const PACKET_FIELDS: Record<string, JsonSchema> = {
-  action: described(
+  action: withDescription(
     "What happens to packets. `partition` drops all of them, and `netem` combines `delay`, `loss`, `duplicate`, `corrupt` and `rate`. The other actions have a field of the same name.",
     choice(...ACTIONS),
   ),
-  delay: described(
+  delay: withDescription(
     "Delays packets.",
     object(
       {
-        latency: described("The delay of each packet: zero, or at least 1 ms.", duration),
-        jitter: described("The random variation of the delay.", { ...duration, default: "0ms" }),
+        latency: withDescription("The delay of each packet: zero, or at least 1 ms.", duration),
+        jitter: withDescription("The random variation of the delay.", { ...duration, default: "0ms" }),
         correlation,
-        reorder: described(
+        reorder: withDescription(
           "Reorders packets by sending some without delay.",
           object(
             {
               reorder: percent,
               correlation,
-              gap: described("The reordering distance in packets, as in tc-netem.", { type: "integer", minimum: 0, default: 0 }),
+              gap: withDescription("The reordering distance in packets, as in tc-netem.", { type: "integer", minimum: 0, default: 0 }),
             },
             ["reorder"],
           ),
@@ -87,19 +87,19 @@ export const PACKET_FIELDS: Record<string, JsonSchema> = {
       [LATENCY_RULE],
     ),
   ),
-  loss: described("Drops packets.", object({ loss: percent, correlation }, ["loss"], [percentRule("loss")])),
-  duplicate: described("Duplicates packets.", object({ duplicate: percent, correlation }, ["duplicate"], [percentRule("duplicate")])),
-  corrupt: described("Corrupts packets.", object({ corrupt: percent, correlation }, ["corrupt"], [percentRule("corrupt")])),
-  rate: described("Limits the rate, for `netem`.", object({ rate }, ["rate"])),
-  bandwidth: described(
+  loss: withDescription("Drops packets.", object({ loss: percent, correlation }, ["loss"], [percentRule("loss")])),
+  duplicate: withDescription("Duplicates packets.", object({ duplicate: percent, correlation }, ["duplicate"], [percentRule("duplicate")])),
+  corrupt: withDescription("Corrupts packets.", object({ corrupt: percent, correlation }, ["corrupt"], [percentRule("corrupt")])),
+  rate: withDescription("Limits the rate, for `netem`.", object({ rate }, ["rate"])),
+  bandwidth: withDescription(
     "Limits the bandwidth with a token bucket.",
     object(
       {
         rate,
-        limit: described("The number of bytes that can wait in the queue.", bytes),
-        buffer: described("The size of the bucket, in bytes.", bytes),
-        peakrate: described("The maximum rate of a burst, in bytes per second. Requires `minburst`.", bytes),
-        minburst: described("The size of the peak rate bucket, in bytes. Requires `peakrate`.", bytes),
+        limit: withDescription("The number of bytes that can wait in the queue.", bytes),
+        buffer: withDescription("The size of the bucket, in bytes.", bytes),
+        peakrate: withDescription("The maximum rate of a burst, in bytes per second. Requires `minburst`.", bytes),
+        minburst: withDescription("The size of the peak rate bucket, in bytes. Requires `peakrate`.", bytes),
       },
       ["rate"],
       [{ rule: "has(self.peakrate) == has(self.minburst)", message: "peakrate and minburst only work together" }],
@@ -131,7 +131,7 @@ function bytesPerSecond(text: string): number {
 }
 
 /** Converts a spec to the control API's format. */
-export function packetsOf(spec: PacketSpec): Omit<NetworkFault, "flows" | "podFlows"> {
+export function toPacketFault(spec: PacketSpec): Omit<NetworkFault, "flows" | "podFlows"> {
   const { action, delay, loss, duplicate, corrupt, bandwidth } = spec;
   const limit = bandwidth ?? spec.rate;
   const packets: PacketFaults = {

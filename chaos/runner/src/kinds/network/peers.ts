@@ -1,5 +1,5 @@
 import type { Component, PodRef } from "@flotilla/rpc/control";
-import { idOf, locatePod, type PodTarget } from "../components.ts";
+import { getPodId, locatePod, type PodTarget } from "../components.ts";
 import { type FaultContext, NoTargetError } from "../fault-kind.ts";
 import { resolveInCluster, type ServiceAddresses } from "../services.ts";
 
@@ -18,8 +18,8 @@ const PORTS: Record<string, number[]> = {
 };
 
 /** @throws NoTargetError if the pod has no network namespace of its own, or no IP address */
-export function peerOf({ pod, component }: PodTarget, { nodeStatuses }: FaultContext): Peer {
-  const id = idOf(pod);
+export function getPeer({ pod, component }: PodTarget, { nodeStatuses }: FaultContext): Peer {
+  const id = getPodId(pod);
   const { name = "" } = pod.metadata;
   const { nodeName = "", hostNetwork = false } = pod.spec ?? {};
   if (component) {

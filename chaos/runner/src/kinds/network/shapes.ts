@@ -3,7 +3,7 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { type FaultContext, NoTargetError } from "../fault-kind.ts";
 import { roleName } from "../roles.ts";
 import { forbids } from "../rules.ts";
-import { choice, described } from "../schema.ts";
+import { choice, withDescription } from "../schema.ts";
 
 export type Shape = "isolate-one" | "majority-minority" | "ring" | "bridge";
 
@@ -66,7 +66,7 @@ const SHAPES: Record<Shape, Definition> = {
 };
 
 export const SHAPE_FIELDS: Record<string, JsonSchema> = {
-  shape: described(
+  shape: withDescription(
     "Partitions the targets from each other, in both directions. `isolate-one` cuts one off, `majority-minority` makes two sides, `bridge` makes two sides that both reach one target, and in a `ring` each target reaches another majority. The seed assigns the positions.",
     choice(...Object.keys(SHAPES)),
   ),

@@ -1,4 +1,4 @@
-import { controllerOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
+import { FieldErrors, getControllerRef, isAlreadyExists, isNotFound, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import { isNonEmpty, rfc3339 } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
 import { controllerKey, controllerRef, MutationCache, Reconciler, type Result, selfKey, semanticEqual } from "@flotilla/controller";
@@ -140,7 +140,7 @@ export class ScheduleController {
    */
   private children({ metadata, spec }: Stored<ScheduleObject>, nowMs: number): { active: Stored<Child>[]; expired: Stored<Child>[] } {
     const { lister } = this.deps.informers.informer(typeOf(spec.type));
-    const all = lister.list({ namespace: metadata.namespace }).filter((child) => controllerOf(child)?.uid === metadata.uid);
+    const all = lister.list({ namespace: metadata.namespace }).filter((child) => getControllerRef(child)?.uid === metadata.uid);
     all.sort((a, b) => Date.parse(b.metadata.creationTimestamp) - Date.parse(a.metadata.creationTimestamp));
     const isFinished = (child: Child) =>
       spec.type === Workflows.kind

@@ -1,6 +1,6 @@
 import {
-  apiVersionOf,
   FieldErrors,
+  getApiVersion,
   isAlreadyExists,
   isNotFound,
   type KubeObject,
@@ -29,7 +29,7 @@ import {
   type WorkflowStatus,
   Workflows,
 } from "../types.ts";
-import { branchesOf, type NodeState, nodeSpec, nodeStatus, stepOf, workOf } from "./nodes.ts";
+import { getBranches, getStep, getWork, type NodeState, nodeSpec, nodeStatus } from "./nodes.ts";
 
 const WORKFLOW_LABEL = "chaos-mesh.org/workflow";
 /** Names the node that has created the object. */
@@ -102,14 +102,14 @@ export class WorkflowController {
       list(WorkflowNodes).map((listed): [string, NodeState] => {
         const node = this.ownNodes.latest(listed);
         const nodeName = node.metadata.name;
-        return [nodeName, { node, created: created.get(nodeName), branches: branchesOf(node, this.results.get(nodeName)) }];
+        return [nodeName, { node, created: created.get(nodeName), branches: getBranches(node, this.results.get(nodeName)) }];
       }),
     );
     const plan = planWorkflow({
       workflow: workflow.spec,
       uid: workflow.metadata.uid,
-      steps: [...states.values()].map(({ node }) => stepOf(node)),
-      work: new Map([...states].map(([nodeName, state]) => [nodeName, workOf(state)])),
+      steps: [...states.values()].map(({ node }) => getStep(node)),
+      work: new Map([...states].map(([nodeName, state]) => [nodeName, getWork(state)])),
       isAborted: workflow.metadata.annotations?.[ABORT] === "true",
       nowMs: clock.now(),
     });
@@ -172,7 +172,7 @@ export class WorkflowController {
     const spec = statusCheck ?? schedule ?? node.spec[faultKind(type).field];
     await api.create(resource, { metadata, spec } as KubeObject).catch(ignoreExisting);
     events.event(node, "Normal", "ChaosCustomResourceCreated", `Create CustomResource ${resource.kind} ${name}`);
-    await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: apiVersionOf(resource), kind: resource.kind, name } });
+    await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: getApiVersion(resource), kind: resource.kind, name } });
   }
 
   private metadataOf({ metadata }: Stored<WorkflowObject>, name: string, owner: ReturnType<typeof controllerRef>, controlledBy: string) {

@@ -11,7 +11,7 @@ const REASONS = { Aborted: "WorkflowAborted", DeadlineExceed: "NodeDeadlineExcee
 const ENDS = ["Aborted", "DeadlineExceed", "Accomplished"] as const satisfies EndReason[];
 
 /** Reads a step of the plan from its object. */
-export function stepOf({ metadata, spec, status }: Stored<WorkflowNodeObject>): Step {
+export function getStep({ metadata, spec, status }: Stored<WorkflowNodeObject>): Step {
   return {
     name: metadata.name,
     uid: metadata.uid,
@@ -35,7 +35,7 @@ export interface NodeState {
 }
 
 /** Returns the state of a node's work. */
-export function workOf({ node: { spec, status }, created, branches }: NodeState): Work | undefined {
+export function getWork({ node: { spec, status }, created, branches }: NodeState): Work | undefined {
   if (!created && !status?.chaosResource && !branches) return undefined;
   if (spec.type === "Task") {
     const next = branches?.branches.flatMap(({ target, evaluationResult }) => (evaluationResult === "True" ? [target] : []));
@@ -54,7 +54,7 @@ function outcomeOf(check: StatusCheckObject | undefined): { completed: boolean; 
 }
 
 /** Returns which steps follow a task; undefined if it hasn't ended. */
-export function branchesOf({ spec, status }: WorkflowNodeObject, result: TaskResult | undefined): Branches | undefined {
+export function getBranches({ spec, status }: WorkflowNodeObject, result: TaskResult | undefined): Branches | undefined {
   if (!result || status?.conditionalBranchesStatus) return status?.conditionalBranchesStatus;
   const branches = (spec.conditionalBranches ?? []).map((branch) => ({
     target: branch.target,

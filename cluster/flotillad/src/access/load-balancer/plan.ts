@@ -1,6 +1,6 @@
-import { isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, type Node, type Service, sourceRangesOf } from "@flotilla/api";
-import { familyOf, type IpFamily, joinHostPort } from "@flotilla/base";
-import { ipv6Of } from "@flotilla/cluster-spec";
+import { getSourceRanges, isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, type Node, type Service } from "@flotilla/api";
+import { getIpFamily, type IpFamily, joinHostPort } from "@flotilla/base";
+import { toIpv6 } from "@flotilla/cluster-spec";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
 
 /**
@@ -17,11 +17,11 @@ export function planLoadBalancers(
   const targets = (family: IpFamily) =>
     nodes
       .filter(isExternallyAccessible)
-      .flatMap((node) => node.status?.addresses?.find((a) => a.type === "InternalIP" && familyOf(a.address) === family)?.address ?? [])
+      .flatMap((node) => node.status?.addresses?.find((a) => a.type === "InternalIP" && getIpFamily(a.address) === family)?.address ?? [])
       .sort();
   const rules = services.flatMap((service) =>
     (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) =>
-      ip && addresses.has(ip) ? rulesOf(service, ip, targets(familyOf(ip)), host) : [],
+      ip && addresses.has(ip) ? rulesOf(service, ip, targets(getIpFamily(ip)), host) : [],
     ),
   );
   return rules.sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -29,11 +29,13 @@ export function planLoadBalancers(
 
 function rulesOf(service: Service, address: string, targets: readonly string[], host: string): LoadBalancerRule[] {
   const { metadata, spec = {} } = service;
-  const sources = sourceRangesOf(service);
+  const sources = getSourceRanges(service);
   const seconds = spec.sessionAffinity === "ClientIP" ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds : undefined;
   // Only the host's address is preserved: nodes would reply to each other directly and bypass the load balancer.
   const preserveSource =
-    spec.externalTrafficPolicy === "Local" ? { preserveSource: [familyOf(address) === "IPv6" ? `${ipv6Of(host)}/128` : `${host}/32`] } : {};
+    spec.externalTrafficPolicy === "Local"
+      ? { preserveSource: [getIpFamily(address) === "IPv6" ? `${toIpv6(host)}/128` : `${host}/32`] }
+      : {};
   return (spec.ports ?? []).flatMap(({ name, port = 0, protocol = "TCP", nodePort }) => {
     if (!nodePort || (protocol !== "TCP" && protocol !== "UDP")) return [];
     return {

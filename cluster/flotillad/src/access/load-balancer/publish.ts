@@ -2,7 +2,7 @@ import { Nodes, Services } from "@flotilla/api";
 import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, createInformerFactory } from "@flotilla/client";
-import { hostAddressOf, loadBalancerAddresses, type Network } from "@flotilla/cluster-spec";
+import { getHostAddress, loadBalancerAddresses, type Network } from "@flotilla/cluster-spec";
 import { RuleChannel } from "@flotilla/forwarding";
 import { planLoadBalancers } from "./plan.ts";
 
@@ -28,7 +28,7 @@ export function publishLoadBalancers(
   const pool = new Set(loadBalancerAddresses(network));
   const relay = new RuleChannel({ clock, log }, relaySocket);
 
-  const send = () => relay.send(planLoadBalancers(services.lister.list(), nodes.lister.list(), pool, hostAddressOf(network, "IPv4")));
+  const send = () => relay.send(planLoadBalancers(services.lister.list(), nodes.lister.list(), pool, getHostAddress(network, "IPv4")));
   informers.start(stopped.signal);
   // Wait for the informers to sync: incomplete rules would make the relay close ports that are in use.
   void informers.synced().then(() => {

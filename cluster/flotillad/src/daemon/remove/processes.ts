@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { isAlive, namespaceOf, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
+import { isAlive, type ProcessId, readNamespaceId, readStat, signal } from "@flotilla/process/proc.ts";
 import {
   allPids,
   cgroupProcesses,
@@ -91,8 +91,8 @@ export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[
   const roots = ["", ...supervised.filter(isAlive).map(({ pid }) => `/proc/${pid}/root`)];
   const files = entriesIn(layout.namespaces).filter((name) => name.endsWith(".net"));
   const networks = new Set(roots.flatMap((root) => files.flatMap((name) => networkAt(root + join(layout.namespaces, name)) ?? [])));
-  for (const pid of ["self", 1] as const) networks.delete(namespaceOf(pid, "net") ?? "");
-  const inNetworks = () => allPids().flatMap((pid) => (networks.has(namespaceOf(pid, "net") ?? "") && readStat(pid)) || []);
+  for (const pid of ["self", 1] as const) networks.delete(readNamespaceId(pid, "net") ?? "");
+  const inNetworks = () => allPids().flatMap((pid) => (networks.has(readNamespaceId(pid, "net") ?? "") && readStat(pid)) || []);
   // The kernel reuses the inode numbers of deleted namespaces, so these must not be cached.
   const found = [...pods, ...inNetworks()];
   return () => [

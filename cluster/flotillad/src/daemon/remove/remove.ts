@@ -4,7 +4,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, DEFAULT_NETWORK, type Network } from "@flotilla/cluster-spec";
 import { removeTree } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
-import { claimDirectory, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
+import { claimDirectory, readOwnership, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { type Docker, removeCgroups, removeContainers, UserScope, unmountForRemoval } from "@flotilla/supervisor";
 import { removeSharedImages } from "../../cluster/index.ts";
@@ -39,7 +39,7 @@ const ANY_NETWORK: Network = { ...DEFAULT_NETWORK, ipv6: { podSubnet: "fd00:10:2
  */
 export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<void> {
   const { clock, log } = deps;
-  if (ownershipOf(layout.state, CLUSTER_DIRECTORY) === "unused") return;
+  if (readOwnership(layout.state, CLUSTER_DIRECTORY) === "unused") return;
   // Mark a directory created by an earlier version, which would be unrecognizable once some of its files are deleted.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(layout.state, CLUSTER_DIRECTORY));
   const spec = readSpecIfIntact(layout, log);

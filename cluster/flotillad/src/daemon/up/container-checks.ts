@@ -1,6 +1,6 @@
 /** Ends the start of a Compose cluster early if it can't succeed. */
 import { type Clock, sleep } from "@flotilla/base";
-import { type ClusterSpec, controlPlanesOf, type Layout } from "@flotilla/cluster-spec";
+import { type ClusterSpec, type Layout, listControlPlanes } from "@flotilla/cluster-spec";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import { formatFinding, nodeNetwork, probeNodes } from "../../doctor/index.ts";
@@ -14,7 +14,7 @@ const POLL_INTERVAL_MS = 100;
  */
 export async function waitForControlPlaneContainers(layout: Layout, spec: ClusterSpec, clock: Clock): Promise<void> {
   const deadlineMs = clock.monotonic() + CONTAINER_TIMEOUT_MS;
-  const names = controlPlanesOf(spec).map(({ name }) => name);
+  const names = listControlPlanes(spec).map(({ name }) => name);
 
   for (;;) {
     const isPresent = await Promise.all(names.map((name) => acceptsConnections(layout.agentSocket(name))));
@@ -32,7 +32,7 @@ export async function waitForControlPlaneContainers(layout: Layout, spec: Cluste
 
 /** @throws Error if too few containers run for a quorum, or with the finding of `flotilla doctor` if no running node can be reached */
 export async function checkContainers(cluster: Cluster): Promise<void> {
-  const controlPlanes = controlPlanesOf(cluster.spec).map(({ name }) => name);
+  const controlPlanes = listControlPlanes(cluster.spec).map(({ name }) => name);
   const missing = controlPlanes.filter((name) => cluster.node(name)?.container === "absent");
   if (missing.length * 2 >= controlPlanes.length) {
     throw new Error(`etcd has no quorum, because no container runs for ${missing.join(", ")}. Start those services too`);

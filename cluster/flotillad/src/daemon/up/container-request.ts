@@ -1,4 +1,4 @@
-import { type ChangeRequest, resize, SpecError, workersOf } from "@flotilla/cluster-spec";
+import { type ChangeRequest, listWorkers, resize, SpecError } from "@flotilla/cluster-spec";
 import type { Cluster } from "../../cluster/index.ts";
 
 /**
@@ -21,7 +21,7 @@ export function forContainers(request: ChangeRequest, cluster: Pick<Cluster, "sp
   if (workers === undefined) return cluster || file?.nodes ? request : { ...request, workers: 0 };
   // A worker stays if its container was removed while flotillad wasn't running. This removes it.
   const isPossible = cluster
-    ? workers <= workersOf(cluster.spec).length &&
+    ? workers <= listWorkers(cluster.spec).length &&
       resize(cluster.spec.nodes, workers).toRemove.every((name) => cluster.node(name)?.container === "absent")
     : workers === 0;
   if (!isPossible) throw new SpecError(`--workers: these nodes are containers; run: docker compose up -d --scale worker=${workers}`);

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@flotilla/base";
-import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, listControlPlanes } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { NodeAgentService, NodeServiceRequest_Action } from "@flotilla/rpc/node";
 import type { Cluster } from "../../cluster/index.ts";
@@ -25,7 +25,7 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
   try {
     if (running.length > 0) await cluster.setFixedPorts(spec);
     await configureAll();
-    for (const { name } of controlPlanesOf(spec)) {
+    for (const { name } of listControlPlanes(spec)) {
       const node = running.find((other) => other.name === name);
       if (!node) continue;
       touched.push(name);

@@ -2,7 +2,7 @@ import { Deployments, isNotFound } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Install } from "@flotilla/cluster-spec";
-import { controlPlanesOf, DNS_DOMAIN, dnsAddress, nodesOf } from "@flotilla/cluster-spec";
+import { DNS_DOMAIN, dnsAddress, listControlPlanes, listNodes } from "@flotilla/cluster-spec";
 import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
@@ -30,10 +30,10 @@ function abortCheck(cluster: Cluster, signal: AbortSignal): () => Promise<void> 
 export async function waitForNode(cluster: Cluster, clock: Clock, name: string, timeoutMs: number, signal: AbortSignal): Promise<void> {
   const { spec, state, layout, ca } = cluster;
   // Without a running control plane node there is no API to query.
-  if (controlPlanesOf(spec).every((node) => state.down.includes(node.name))) return;
+  if (listControlPlanes(spec).every((node) => state.down.includes(node.name))) return;
   const deadlineMs = clock.monotonic() + timeoutMs;
   const checkAbort = abortCheck(cluster, signal);
-  const { role, address } = nodesOf(spec).find((node) => node.name === name)!;
+  const { role, address } = listNodes(spec).find((node) => node.name === name)!;
   if (role === "control-plane") await pollUntil(clock, deadlineMs, 100, () => readyzOnNode(layout.forwardSocket, address, ca), checkAbort);
   await nodesReady(cluster.apiClient(), clock, [name], deadlineMs, () => {}, checkAbort);
 }
@@ -62,8 +62,8 @@ export async function waitUntilReady(
   const { ca } = cluster;
   const checkAbort = abortCheck(cluster, signal);
   const isDown = (name: string) => state.down.includes(name);
-  if (controlPlanesOf(spec).every(({ name }) => isDown(name))) {
-    const [first] = controlPlanesOf(spec);
+  if (listControlPlanes(spec).every(({ name }) => isDown(name))) {
+    const [first] = listControlPlanes(spec);
     throw new Error(
       `no control plane node is running: ${describeNodes(state.down)} stopped on purpose; start it with: flotilla start ${first!.name}`,
     );
@@ -86,7 +86,7 @@ export async function waitUntilReady(
       await removeNode(client, name); // its kubelet may have registered it again before exiting
     });
   }
-  const names = nodesOf(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
+  const names = listNodes(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
   await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
     nodesReady(client, clock, names, deadlineMs, report, checkAbort),
   );

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { isApiError, isConditionTrue, type Node as KubeNode, Nodes } from "@flotilla/api";
 import { REAL_NODES } from "@flotilla/api/hollow.ts";
-import { type Clock, familyOf, joinHostPort, sleep } from "@flotilla/base";
+import { type Clock, getIpFamily, joinHostPort, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { decode, encode, RECURSION_DESIRED } from "dns-packet";
@@ -115,7 +115,7 @@ export async function nodesReady(
 /** Resolves a name with a DNS server in the cluster, over TCP (RFC 1035, section 4.2.2), in the server's IP family. */
 export async function queryDns(forwardSocket: string, server: string, name: string): Promise<string[] | undefined> {
   const socket = await connectInside(forwardSocket, joinHostPort(server, 53));
-  const type = familyOf(server) === "IPv6" ? "AAAA" : "A";
+  const type = getIpFamily(server) === "IPv6" ? "AAAA" : "A";
   try {
     const query = encode({ type: "query", id: 1, flags: RECURSION_DESIRED, questions: [{ type, name }] });
     const size = Buffer.alloc(2);

@@ -1,5 +1,5 @@
-import { controlPlanesOf } from "@flotilla/cluster-spec";
-import { auditLogOf } from "@flotilla/cluster-spec/manifests/index.ts";
+import { listControlPlanes } from "@flotilla/cluster-spec";
+import { getAuditLog } from "@flotilla/cluster-spec/manifests/index.ts";
 import { requestEvent, Tail } from "@flotilla/dashboard-server";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import type { Cluster } from "../../cluster/index.ts";
@@ -18,8 +18,8 @@ export function requests({ live }: Sources): Collector<Cluster> {
     watchedMs: 100,
     idleMs: 2000,
     poll({ spec, layout }) {
-      for (const { name } of controlPlanesOf(spec)) {
-        const path = auditLogOf(spec.flags["kube-apiserver"], layout.node(name));
+      for (const { name } of listControlPlanes(spec)) {
+        const path = getAuditLog(spec.flags["kube-apiserver"], layout.node(name));
         if (!path) continue;
         const log = logs.get(path) ?? new Tail(path, !isFirst);
         logs.set(path, log);

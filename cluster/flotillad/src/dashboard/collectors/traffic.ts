@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { loadKubeconfig } from "@flotilla/client";
-import { controlPlanesOf } from "@flotilla/cluster-spec";
+import { listControlPlanes } from "@flotilla/cluster-spec";
 import {
   type Collector,
   PerTargetRunner,
@@ -41,7 +41,7 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
   const readerFor = (cluster: Cluster, name: string): ApiServerReader => {
     const known = servers.get(name);
     if (known) return known;
-    const node = controlPlanesOf(cluster.spec).find((each) => each.name === name)!;
+    const node = listControlPlanes(cluster.spec).find((each) => each.name === name)!;
     const config = loadKubeconfig(cluster.layout.adminKubeconfig, (path) => readFileSync(path, "utf8"));
     const reader = new ApiServerReader(cluster.layout, node, config);
     servers.set(name, reader);
@@ -60,7 +60,7 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
     watchedMs: 1000,
     idleMs: undefined,
     poll(cluster) {
-      for (const { name } of controlPlanesOf(cluster.spec)) runner.run(name, () => scrape(cluster, name));
+      for (const { name } of listControlPlanes(cluster.spec)) runner.run(name, () => scrape(cluster, name));
     },
     suspend: closeReaders,
     close: closeReaders,

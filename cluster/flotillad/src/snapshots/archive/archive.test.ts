@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { zstdCompressSync } from "node:zlib";
-import { layerOf, type TestEntry } from "@flotilla/oci/testing/images.ts";
+import { createLayer, type TestEntry } from "@flotilla/oci/testing/images.ts";
 import { packArchive } from "./pack.ts";
 import { type UnpackJob, unpackArchive } from "./unpack.ts";
 
@@ -110,7 +110,7 @@ for (const [name, [entries, error]] of Object.entries(ATTACKS)) {
   test(`an archive with ${name} is rejected`, async (t) => {
     const { input, write, unpack } = scratch(t);
     const victim = write("outside/victim", "intact");
-    writeFileSync(input, zstdCompressSync(await layerOf(...PARENTS, ...entries(dirname(victim)))));
+    writeFileSync(input, zstdCompressSync(await createLayer(...PARENTS, ...entries(dirname(victim)))));
     await assert.rejects(unpack(), error);
     assert.deepEqual([readFileSync(victim, "utf8"), statSync(victim).nlink], ["intact", 1]);
   });
@@ -118,7 +118,7 @@ for (const [name, [entries, error]] of Object.entries(ATTACKS)) {
 
 test("expansion is limited, also after the last entry", async (t) => {
   const zeros = Buffer.alloc(4 * 2 ** 20);
-  for (const tar of [await layerOf(...PARENTS, [`${VOLUME}/bomb`, zeros]), Buffer.concat([await layerOf(...PARENTS), zeros])]) {
+  for (const tar of [await createLayer(...PARENTS, [`${VOLUME}/bomb`, zeros]), Buffer.concat([await createLayer(...PARENTS), zeros])]) {
     const { input, unpack } = scratch(t);
     writeFileSync(input, zstdCompressSync(tar));
     await assert.rejects(unpack({ maxBytes: 2 ** 21 }), /needs more than/);
@@ -126,7 +126,7 @@ test("expansion is limited, also after the last entry", async (t) => {
 });
 
 test("a truncated file is rejected", async (t) => {
-  const whole = zstdCompressSync(await layerOf(...PARENTS, [`${VOLUME}/file`, "text"]));
+  const whole = zstdCompressSync(await createLayer(...PARENTS, [`${VOLUME}/file`, "text"]));
   for (const missingBytes of [1, 60]) {
     const { input, unpack } = scratch(t);
     writeFileSync(input, whole.subarray(0, -missingBytes));

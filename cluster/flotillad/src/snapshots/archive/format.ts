@@ -33,7 +33,7 @@ const CONTENT_ROOTS = ["images/*", `nodes/*/${CLAIM_VOLUMES}`, `nodes/*/${EMPTY_
  */
 export type Zone = "content" | "root" | "parent" | "node-file" | "unknown";
 
-export function zoneOf(path: string): Zone {
+export function getZone(path: string): Zone {
   const names = path.split("/");
   const root = CONTENT_ROOTS.find((pattern) => pattern.every((name, at) => at >= names.length || name === "*" || name === names[at]));
   if (!root) return names[0] === "nodes" ? "node-file" : "unknown";

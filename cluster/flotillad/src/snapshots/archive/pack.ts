@@ -6,7 +6,7 @@ import { readXattrs } from "@flotilla/linux/files.ts";
 import { locate, namesIn } from "@flotilla/oci/stack.ts";
 import { encodePath, readLink } from "@flotilla/process/raw-paths.ts";
 import { type Pack, pack } from "tar-stream";
-import { DESCRIPTION, isPortableXattr, KEYS, MANIFEST, MAX_PATH_BYTES, zoneOf } from "./format.ts";
+import { DESCRIPTION, getZone, isPortableXattr, KEYS, MANIFEST, MAX_PATH_BYTES } from "./format.ts";
 import { encodeHeader, type FileHeader } from "./headers.ts";
 import { checksumContents, checksumFile, formatManifest } from "./manifest.ts";
 
@@ -70,7 +70,7 @@ function* walk(tree: Tree, path: string): Generator<Entry> {
   const source = locate(tree.layers, path);
   if (source === undefined || tree.exclude.includes(path)) return;
   const entry = { path: join(tree.path, path), source, stats: lstatSync(encodePath(source), { bigint: true }) };
-  const zone = zoneOf(entry.path);
+  const zone = getZone(entry.path);
   if (!entry.stats.isDirectory()) {
     if (zone === "content" || (zone === "node-file" && entry.stats.isFile())) yield entry;
     return;
@@ -139,7 +139,7 @@ class Packer {
 
   /** Returns the earlier path in this volume or image that an entry is a hard link to. It must be called for each entry in turn. */
   private findFirstLink({ path, stats }: Entry): string | undefined {
-    const zone = zoneOf(path);
+    const zone = getZone(path);
     if (zone === "root") this.root = path;
     if (zone !== "content" || stats.isDirectory() || stats.nlink === 1n) return undefined;
 

@@ -17,7 +17,7 @@ import { siBytes, unlessErrorCode } from "@flotilla/base";
 import { createFifo, setTimes, setXattr } from "@flotilla/linux/files.ts";
 import { encodePath } from "@flotilla/process/raw-paths.ts";
 import { extract } from "tar-stream";
-import { DESCRIPTION, isPortableXattr, KEYS, MANIFEST, MAX_PATH_BYTES, zoneOf } from "./format.ts";
+import { DESCRIPTION, getZone, isPortableXattr, KEYS, MANIFEST, MAX_PATH_BYTES } from "./format.ts";
 import { decodeHeader, type FileHeader } from "./headers.ts";
 
 export interface UnpackJob {
@@ -94,7 +94,7 @@ class Unpacker {
     this.count(BLOCK_BYTES);
     const problem = this.problemOf(path, header);
     if (problem) throw new Error(`${JSON.stringify(path.slice(0, 200))} ${problem}`);
-    const zone = zoneOf(path);
+    const zone = getZone(path);
     const full = this.locate(path);
     if (zone === "root") this.content = { root: path, files: new Set() };
     if (zone === "node-file") this.noteNodeFile(path);
@@ -114,7 +114,7 @@ class Unpacker {
   /** Directories get their attributes last, because adding entries changes their times. */
   finish(): UnpackResult {
     for (const [path, header] of [...this.directories].reverse()) {
-      if (zoneOf(path) !== "parent") setAttributes(this.locate(path), header);
+      if (getZone(path) !== "parent") setAttributes(this.locate(path), header);
     }
     return { nodeFiles: this.nodeFiles };
   }
@@ -129,7 +129,7 @@ class Unpacker {
     if (path.includes("/") && !this.directories.has(dirname(path))) return "is not in a directory of the archive";
     if (type !== "file" && size > 0) return "has data, but is not a regular file";
     if (!xattrs.every(([name]) => isPortableXattr(name))) return "has an extended attribute that belongs to the host";
-    switch (zoneOf(path)) {
+    switch (getZone(path)) {
       case "unknown": {
         const maxBytes = new Map([
           [DESCRIPTION, MAX_DESCRIPTION_BYTES],

@@ -2,7 +2,7 @@ import { type Node, Nodes } from "@flotilla/api";
 import type { Instance } from "@flotilla/cloud-api";
 import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
-import { instanceOf, isUninitialized, planAddresses, planInitialization } from "./plan.ts";
+import { findInstance, isUninitialized, planAddresses, planInitialization } from "./plan.ts";
 
 /** Initializes new nodes with their providerID, zone, region and addresses, and removes the `uninitialized` taint. */
 export function startNodeController(context: CloudContext): Reconciler {
@@ -16,7 +16,7 @@ export function startNodeController(context: CloudContext): Reconciler {
     reconcile: async (name) => {
       const node = nodes.lister.get(name);
       if (!node) return undefined;
-      const instance = instanceOf(node, await cloud.list("instances"));
+      const instance = findInstance(node, await cloud.list("instances"));
       if (!instance && !isUninitialized(node)) return undefined; // the lifecycle controller removes it
       if (!instance) throw new Error(`failed to get instance metadata for node ${name}: instance not found`);
       const current = isUninitialized(node) ? await initialize(node, instance) : node;

@@ -2,7 +2,7 @@ import { findCondition, type Node, Nodes } from "@flotilla/api";
 import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
-import { instanceOf, isUninitialized, planLifecycle, SHUTDOWN } from "./plan.ts";
+import { findInstance, isUninitialized, planLifecycle, SHUTDOWN } from "./plan.ts";
 
 /** Removes nodes whose instance doesn't exist any more, and taints those whose instance is stopped. */
 export function startNodeLifecycleController(context: CloudContext): Reconciler {
@@ -18,7 +18,7 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
       if (!node || node.metadata.deletionTimestamp) return undefined;
       const requeue = { requeueAfterMs: config.nodeMonitorPeriodMs };
       if (!needsCheck(node)) return undefined;
-      const action = planLifecycle(node, instanceOf(node, await cloud.list("instances")));
+      const action = planLifecycle(node, findInstance(node, await cloud.list("instances")));
       if (action.kind === "delete") {
         const message = `Deleting node ${name} because it does not exist in the cloud provider`;
         recorder.event(node, "Normal", "DeletingNode", message);

@@ -1,5 +1,5 @@
 import { findCondition, jsonEqual, type Node, type Taint } from "@flotilla/api";
-import { type Instance, instanceIdOf, providerIdOf } from "@flotilla/cloud-api";
+import { formatProviderId, type Instance, parseInstanceId } from "@flotilla/cloud-api";
 
 /** A kubelet with `--cloud-provider=external` registers its node with this taint, which keeps pods off it until it is initialized. */
 export const UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized";
@@ -7,9 +7,9 @@ export const UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized";
 export const SHUTDOWN: Taint = { key: "node.cloudprovider.kubernetes.io/shutdown", effect: "NoSchedule" };
 
 /** Returns the instance of a node. A node that has just registered is found by its name. */
-export function instanceOf({ metadata, spec }: Node, instances: readonly Instance[]): Instance | undefined {
+export function findInstance({ metadata, spec }: Node, instances: readonly Instance[]): Instance | undefined {
   if (!spec?.providerID) return instances.find(({ name }) => name === metadata.name);
-  const id = instanceIdOf(spec.providerID);
+  const id = parseInstanceId(spec.providerID);
   return instances.find((instance) => instance.id === id);
 }
 
@@ -29,7 +29,7 @@ export function planInitialization({ metadata, spec }: Node, instance: Instance)
   const taints = (spec?.taints ?? []).filter(({ key }) => key !== UNINITIALIZED);
   return {
     metadata: { labels, resourceVersion: metadata.resourceVersion },
-    spec: { providerID: spec?.providerID ?? providerIdOf(instance), taints: taints.length > 0 ? taints : null },
+    spec: { providerID: spec?.providerID ?? formatProviderId(instance), taints: taints.length > 0 ? taints : null },
   };
 }
 

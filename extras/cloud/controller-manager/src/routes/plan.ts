@@ -1,5 +1,5 @@
 import type { Node, Stored } from "@flotilla/api";
-import { instanceIdOf, type Route } from "@flotilla/cloud-api";
+import { parseInstanceId, type Route } from "@flotilla/cloud-api";
 
 export interface RoutePlan {
   create: { node: string; instance: string; destination: string }[];
@@ -13,7 +13,7 @@ const podCidrsOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCID
 /** Diffs the cloud's routes against the nodes: each pod CIDR must be routed to its node's instance. Pure. */
 export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Route[]): RoutePlan {
   const desired = nodes.flatMap((node) => {
-    const instance = instanceIdOf(node.spec?.providerID);
+    const instance = parseInstanceId(node.spec?.providerID);
     return instance ? podCidrsOf(node).map((destination) => ({ node: node.metadata.name, instance, destination })) : [];
   });
   const isSame = (a: Pick<Route, "instance" | "destination">, b: Pick<Route, "instance" | "destination">) =>
@@ -28,7 +28,7 @@ export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Rout
 export const withoutCondition = (nodes: readonly Stored<Node>[]): Stored<Node>[] =>
   nodes.filter(
     (node) =>
-      instanceIdOf(node.spec?.providerID) !== undefined &&
+      parseInstanceId(node.spec?.providerID) !== undefined &&
       podCidrsOf(node).length > 0 &&
       !node.status?.conditions?.some(({ type, status }) => type === "NetworkUnavailable" && status === "False"),
   );

@@ -4,7 +4,7 @@ import type { LoadBalancerSpec } from "@flotilla/cloud-api";
 import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
-import { balancerIdOf, balancerSpecOf, FINALIZER, wantsLoadBalancer } from "./plan.ts";
+import { buildBalancerSpec, FINALIZER, getBalancerId, wantsLoadBalancer } from "./plan.ts";
 
 /** Provisions a cloud load balancer for each Service of type LoadBalancer, and deletes it with the Service. */
 export function startServiceController(context: CloudContext): Reconciler {
@@ -60,7 +60,7 @@ class Balancers {
     const finalizers = service.metadata.finalizers ?? [];
     const isComplete = finalizers.includes(FINALIZER) && (service.status?.loadBalancer?.ingress ?? []).length > 0;
     await this.withFailureEvent(service, "ensure", async () => {
-      const spec = balancerSpecOf(service, nodes);
+      const spec = buildBalancerSpec(service, nodes);
       const before = isComplete ? this.applied.get(key) : undefined;
       if (jsonEqual(before, spec)) return;
       const isOnlyHosts = before !== undefined && jsonEqual({ ...before, instances: [] }, { ...spec, instances: [] });
@@ -69,7 +69,7 @@ class Balancers {
       if (!finalizers.includes(FINALIZER)) await this.setFinalizers(service, [...finalizers, FINALIZER]);
       // After a failure from here on, the cloud's state is unknown.
       this.forget(key);
-      const { addresses } = await this.deps.cloud.put("load-balancers", balancerIdOf(service), spec);
+      const { addresses } = await this.deps.cloud.put("load-balancers", getBalancerId(service), spec);
       // The load balancer terminates connections and opens new ones to the node ports, so the ipMode is Proxy.
       const ingress = addresses.map((ip) => ({ ip, ipMode: "Proxy" }));
       if (!jsonEqual(service.status?.loadBalancer?.ingress, ingress)) await this.setIngress(service, ingress);
@@ -81,7 +81,7 @@ class Balancers {
 
   async release(service: Stored<Service>): Promise<void> {
     this.recorder.event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
-    await this.withFailureEvent(service, "delete", () => this.deps.cloud.delete("load-balancers", balancerIdOf(service)));
+    await this.withFailureEvent(service, "delete", () => this.deps.cloud.delete("load-balancers", getBalancerId(service)));
     this.forget(objectKey(service.metadata));
     const current = service.status?.loadBalancer?.ingress ? await this.setIngress(service, null) : service;
     const finalizers = (service.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);

@@ -1,17 +1,17 @@
-import { isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, type Node, type Service, type Stored, sourceRangesOf } from "@flotilla/api";
-import { instanceIdOf, type LoadBalancerSpec } from "@flotilla/cloud-api";
+import { getSourceRanges, isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, type Node, type Service, type Stored } from "@flotilla/api";
+import { type LoadBalancerSpec, parseInstanceId } from "@flotilla/cloud-api";
 
 export const FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 
 /** Returns the ID of a Service's load balancer, derived from its UID like upstream's default name. */
-export const balancerIdOf = ({ metadata }: Stored<Service>): string => `a${metadata.uid.replaceAll("-", "")}`.slice(0, 32);
+export const getBalancerId = ({ metadata }: Stored<Service>): string => `a${metadata.uid.replaceAll("-", "")}`.slice(0, 32);
 
 /** Whether a Service needs a load balancer from this cloud. Services with a loadBalancerClass are handled by that class's controller. */
 export const wantsLoadBalancer = ({ metadata, spec }: Service): boolean =>
   spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined && !metadata.deletionTimestamp;
 
 /** Returns the desired load balancer spec for a Service. @throws Error if the cloud doesn't support it */
-export function balancerSpecOf(service: Service, nodes: readonly Node[]): LoadBalancerSpec {
+export function buildBalancerSpec(service: Service, nodes: readonly Node[]): LoadBalancerSpec {
   const { spec = {} } = service;
   const listeners = (spec.ports ?? []).map(({ port = 0, protocol = "TCP", nodePort }) => {
     if (protocol !== "TCP" && protocol !== "UDP") throw new Error(`load balancers forward TCP and UDP, but not ${protocol}`);
@@ -24,11 +24,11 @@ export function balancerSpecOf(service: Service, nodes: readonly Node[]): LoadBa
     listeners,
     instances: nodes
       .filter(isExternallyAccessible)
-      .flatMap((node) => instanceIdOf(node.spec?.providerID) ?? [])
+      .flatMap((node) => parseInstanceId(node.spec?.providerID) ?? [])
       .sort(),
     // With externalTrafficPolicy Local, only nodes with local endpoints pass this health check.
     healthPort: (isLocal && spec.healthCheckNodePort) || KUBE_PROXY_HEALTH_PORT,
-    sourceRanges: sourceRangesOf(service),
+    sourceRanges: getSourceRanges(service),
     affinitySeconds: spec.sessionAffinity === "ClientIP" ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800) : 0,
     preserveClientIp: isLocal,
     ipFamilies: (spec.ipFamilies ?? ["IPv4"]) as LoadBalancerSpec["ipFamilies"],

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { Nodes, type Service, Services } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { startServiceController } from "./controller.ts";
-import { balancerIdOf, FINALIZER } from "./plan.ts";
+import { FINALIZER, getBalancerId } from "./plan.ts";
 
 const service = (spec: Service["spec"] = {}): Service => ({
   metadata: { name: "web", namespace: "d", uid: "1234-5678" },
@@ -24,7 +24,7 @@ test("a Service gets a load balancer with all nodes as backends, which is delete
   await c.run();
   assert.deepEqual(c.web()!.status!.loadBalancer!.ingress, [{ ip: "172.30.0.200", ipMode: "Proxy" }]);
   assert.deepEqual(c.web()!.metadata.finalizers, [FINALIZER]);
-  assert.equal(c.balancer().id, balancerIdOf(c.web()!));
+  assert.equal(c.balancer().id, getBalancerId(c.web()!));
   assert.deepEqual(c.balancer().instances, ["i-a", "i-b"]);
   assert.deepEqual(c.balancer().listeners, [{ protocol: "TCP", port: 80, instancePort: 30080 }]);
   assert.deepEqual(c.events(), ["EnsuringLoadBalancer: Ensuring load balancer", "EnsuredLoadBalancer: Ensured load balancer"]);

@@ -1,6 +1,6 @@
 import { Nodes, PersistentVolumes, type Stored, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { DISK_DRIVER, instanceIdOf } from "@flotilla/cloud-api";
+import { DISK_DRIVER, parseInstanceId } from "@flotilla/cloud-api";
 import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
@@ -27,7 +27,7 @@ export function startDiskAttacher(context: CloudContext): Reconciler {
       const disk = volumes.lister.get(attachment.spec.source?.persistentVolumeName ?? "")?.spec?.csi?.volumeHandle;
       if (!disk) throw new Error(`the volume ${attachment.spec.source?.persistentVolumeName} doesn't exist`);
       if (attachment.metadata.deletionTimestamp) return disks.detach(attachment, disk);
-      const instance = instanceIdOf(nodes.lister.get(attachment.spec.nodeName)?.spec?.providerID);
+      const instance = parseInstanceId(nodes.lister.get(attachment.spec.nodeName)?.spec?.providerID);
       if (!attachment.status?.attached) await disks.attach(attachment, disk, instance);
       return undefined;
     },

@@ -1,4 +1,5 @@
 import {
+  getStorageClass,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -7,7 +8,6 @@ import {
   SELECTED_NODE,
   STORAGE_PROVISIONER,
   type StorageClass,
-  storageClassOf,
   storageRequest,
 } from "@flotilla/api";
 import { DISK_DRIVER, type Volume } from "@flotilla/cloud-api";
@@ -45,7 +45,7 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
     spec: {
       capacity: { storage: `${disk.sizeBytes / 2 ** 30}Gi` },
       accessModes: claim.spec?.accessModes,
-      storageClassName: storageClassOf(claim),
+      storageClassName: getStorageClass(claim),
       persistentVolumeReclaimPolicy: storageClass.reclaimPolicy ?? "Delete",
       volumeMode: "Filesystem",
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid, resourceVersion },

@@ -1,4 +1,5 @@
 import {
+  getStorageClass,
   ignoreNotFound,
   isAlreadyExists,
   Nodes,
@@ -7,7 +8,6 @@ import {
   PersistentVolumes,
   SELECTED_NODE,
   StorageClasses,
-  storageClassOf,
 } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { Reconciler, selfKey } from "@flotilla/controller";
@@ -30,7 +30,7 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
       const { name, namespace } = splitKey(key);
       const claim = claims.lister.get(name, namespace);
       if (!claim) return;
-      const className = storageClassOf(claim) ?? "";
+      const className = getStorageClass(claim) ?? "";
       const storageClass = classes.lister.get(className);
       const step = planProvision(claim, storageClass, nodes.lister.get(claim.metadata.annotations?.[SELECTED_NODE] ?? ""));
       if (step.kind === "none" || !storageClass) return;

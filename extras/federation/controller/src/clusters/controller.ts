@@ -16,7 +16,7 @@ import type { FederationContext } from "../context.ts";
 import type { Member } from "../members/members.ts";
 import { CLUSTER_FINALIZER, clusterOfWorks, worksNamespace } from "../names.ts";
 import { removeImports } from "../services/controller.ts";
-import { type Health, inventory, readyCondition, type Streak, taintsOf, withHealthResult } from "./plan.ts";
+import { computeTaints, type Health, inventory, readyCondition, type Streak, withHealthResult } from "./plan.ts";
 
 /** Connects to member clusters, monitors their health, and cleans up when they leave. */
 export function startClusterController(context: FederationContext): Reconciler {
@@ -28,7 +28,7 @@ export function startClusterController(context: FederationContext): Reconciler {
   const streaks = new Map<string, Streak>();
 
   const taint = async (cluster: Stored<Cluster>): Promise<void> => {
-    const taints = taintsOf(cluster, policies.lister.list(), clock.now());
+    const taints = computeTaints(cluster, policies.lister.list(), clock.now());
     if (jsonEqual(taints, cluster.spec.taints ?? [])) return;
     const stored = await client.update(Clusters, { ...cluster, spec: { ...cluster.spec, taints } });
     const text = taints.map(({ key, effect }) => `${key}:${effect}`).join(", ");

@@ -1,8 +1,8 @@
 import {
   addResourceLists,
-  apiVersionOf,
   type Condition,
   findCondition,
+  getApiVersion,
   isConditionTrue,
   type KubeObject,
   type Node,
@@ -67,7 +67,7 @@ export function inventory(
   const requestsOf = (list: readonly Pod[]) => sum(list.map(({ spec }) => ({ ...podRequests(spec), pods: "1" })));
   return {
     kubernetesVersion: version,
-    apiEnablements: [...groupBy(kinds, apiVersionOf)]
+    apiEnablements: [...groupBy(kinds, getApiVersion)]
       .map(([groupVersion, types]) => ({ groupVersion, resources: types.map(({ resource, kind }) => ({ name: resource, kind })) }))
       .sort((a, b) => (a.groupVersion < b.groupVersion ? -1 : 1)),
     nodeSummary: { totalNum: nodes.length, readyNum: nodes.filter(({ status }) => isConditionTrue(status?.conditions, "Ready")).length },
@@ -84,7 +84,7 @@ const NOT_READY = "cluster.karmada.io/not-ready";
 type Taints = NonNullable<Cluster["spec"]["taints"]>;
 
 /** Returns a cluster's desired taints: NoSchedule while it isn't ready, plus those from ClusterTaintPolicies. */
-export function taintsOf(cluster: Stored<Cluster>, policies: readonly ClusterTaintPolicy[], nowMs: number): Taints {
+export function computeTaints(cluster: Stored<Cluster>, policies: readonly ClusterTaintPolicy[], nowMs: number): Taints {
   const { conditions = [] } = cluster.status ?? {};
   let taints: Taints = cluster.spec.taints ?? [];
   const has = (key: string, effect: string) => taints.some((taint) => taint.key === key && taint.effect === effect);

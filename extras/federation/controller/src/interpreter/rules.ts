@@ -33,7 +33,7 @@ export interface KindRules {
 }
 
 /** Sums status counters. A counter is omitted if no cluster reports it, as in a single cluster. */
-export function sumOf(members: readonly MemberStatus[], names: readonly string[]): Record<string, number> {
+export function sumCounters(members: readonly MemberStatus[], names: readonly string[]): Record<string, number> {
   return Object.fromEntries(
     names.flatMap((name) => {
       const counts = members.flatMap(({ status }) => (typeof status[name] === "number" ? [status[name] as number] : []));

@@ -1,4 +1,4 @@
-import { healthy, type KindRules, observedGeneration, sumOf } from "./rules.ts";
+import { healthy, type KindRules, observedGeneration, sumCounters } from "./rules.ts";
 
 const DEPLOYMENT_COUNTS = ["replicas", "updatedReplicas", "readyReplicas", "availableReplicas", "unavailableReplicas"];
 const STATEFUL_COUNTS = ["replicas", "updatedReplicas", "readyReplicas", "availableReplicas", "currentReplicas"];
@@ -26,7 +26,7 @@ export const deployment: KindRules = {
   apiVersion: "apps/v1",
   kind: "Deployment",
   ...replicated,
-  aggregate: (object, members) => ({ ...observedGeneration(object, members), ...sumOf(members, DEPLOYMENT_COUNTS) }),
+  aggregate: (object, members) => ({ ...observedGeneration(object, members), ...sumCounters(members, DEPLOYMENT_COUNTS) }),
 };
 
 export const statefulSet: KindRules = {
@@ -34,7 +34,7 @@ export const statefulSet: KindRules = {
   kind: "StatefulSet",
   ...replicated,
   // `status.replicas` is required for StatefulSets, even if it is 0.
-  aggregate: (object, members) => ({ ...observedGeneration(object, members), replicas: 0, ...sumOf(members, STATEFUL_COUNTS) }),
+  aggregate: (object, members) => ({ ...observedGeneration(object, members), replicas: 0, ...sumCounters(members, STATEFUL_COUNTS) }),
 };
 
 export const daemonSet: KindRules = {
@@ -52,6 +52,6 @@ export const daemonSet: KindRules = {
     numberMisscheduled: 0,
     desiredNumberScheduled: 0,
     numberReady: 0,
-    ...sumOf(members, DAEMON_COUNTS),
+    ...sumCounters(members, DAEMON_COUNTS),
   }),
 };

@@ -1,4 +1,4 @@
-import { apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api";
+import { getApiVersion, type KubeObject, type ResourceType } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiAccess } from "./access.ts";
 
@@ -19,7 +19,7 @@ export class Kinds {
 
   /** Returns undefined if the server doesn't have this kind. */
   async find({ apiVersion, kind }: { apiVersion?: string; kind?: string }): Promise<ResourceType<KubeObject> | undefined> {
-    const lookUp = () => this.known.find((type) => type.kind === kind && apiVersionOf(type) === apiVersion);
+    const lookUp = () => this.known.find((type) => type.kind === kind && getApiVersion(type) === apiVersion);
     const found = lookUp();
     if (found || this.clock.monotonic() - this.refreshedMs < DISCOVERY_TTL_MS) return found;
     await this.refresh();

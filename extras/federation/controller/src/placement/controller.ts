@@ -13,7 +13,7 @@ import { type Bindings, bindingCaches, bindingType } from "../bindings.ts";
 import type { FederationContext } from "../context.ts";
 import { bindingName, isReserved } from "../names.ts";
 import { parseKey, templateKey } from "../templates.ts";
-import { planBinding, policyOf } from "./binding.ts";
+import { getPolicy, planBinding } from "./binding.ts";
 import { choosePolicy } from "./select.ts";
 
 /** How often to retry a kind that a policy selects but the API server doesn't serve. */
@@ -43,7 +43,7 @@ export function startPlacementController(context: FederationContext): Reconciler
       const policy = choosePolicy(
         policies.flatMap(({ lister }) => lister.list()),
         object,
-        policyOf(binding),
+        getPolicy(binding),
       );
       if (!policy && !binding) return undefined;
       const plan = planBinding({ object, policy, binding, clusters: clusters.lister.list(), nowMs: clock.now() });

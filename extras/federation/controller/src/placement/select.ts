@@ -36,7 +36,7 @@ export function matchesCluster({ metadata, spec }: Stored<Cluster>, affinity: Cl
  * Returns how specifically a selector matches an object, from 1 to 3, or 0 if it doesn't match.
  * @param namespace the namespace of the selector's policy, or undefined if it is cluster-scoped
  */
-export function precisionOf(selector: ResourceSelector, object: KubeObject, namespace: string | undefined): number {
+export function computePrecision(selector: ResourceSelector, object: KubeObject, namespace: string | undefined): number {
   const { metadata } = object;
   if (selector.apiVersion !== object.apiVersion || selector.kind !== object.kind) return 0;
   const where = namespace ?? selector.namespace;
@@ -48,7 +48,7 @@ export function precisionOf(selector: ResourceSelector, object: KubeObject, name
 
 /** The highest precision of several selectors. */
 export const bestPrecision = (selectors: readonly ResourceSelector[], object: KubeObject, namespace: string | undefined): number =>
-  Math.max(0, ...selectors.map((selector) => precisionOf(selector, object, namespace)));
+  Math.max(0, ...selectors.map((selector) => computePrecision(selector, object, namespace)));
 
 /** Identifies a policy. Those without a namespace are cluster-scoped. */
 export interface PolicyRef {

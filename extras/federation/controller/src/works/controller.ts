@@ -10,13 +10,13 @@ import { OverrideError } from "./overrides.ts";
 import { planWorks, type WorkAction } from "./plan.ts";
 
 /** The key of the binding from which a Work comes. Works for namespaces have none. */
-export const bindingKeyOf = ({ metadata }: Work): string | undefined => {
+export const getBindingKey = ({ metadata }: Work): string | undefined => {
   const { [BINDING_NAME]: name, [BINDING_NAMESPACE]: namespace } = metadata.annotations ?? {};
   return name ? objectKey({ name, ...(namespace ? { namespace } : {}) }) : undefined;
 };
 
 /** The index of Works by their binding. */
-export const BY_BINDING = { binding: (work: Work) => [bindingKeyOf(work) ?? ""] };
+export const BY_BINDING = { binding: (work: Work) => [getBindingKey(work) ?? ""] };
 
 /** Ensures a Work for each target cluster of an object, and deletes orphaned Works. */
 export function startWorkController(context: FederationContext): Reconciler {
@@ -57,7 +57,7 @@ export function startWorkController(context: FederationContext): Reconciler {
     },
   });
   for (const informer of bindings.informers) controller.watch(informer, selfKey);
-  controller.watch(works, bindingKeyOf, { changed: (work, old) => !jsonEqual(work.spec, old.spec) });
+  controller.watch(works, getBindingKey, { changed: (work, old) => !jsonEqual(work.spec, old.spec) });
   templates.onChange((key) => {
     const { ref, meta } = parseKey(key);
     controller.queue.add(objectKey({ name: bindingName({ ...ref, ...meta }), ...(meta.namespace ? { namespace: meta.namespace } : {}) }));

@@ -1,5 +1,5 @@
 import {
-  apiVersionOf,
+  getApiVersion,
   ignoreNotFound,
   isApiError,
   isConditionTrue,
@@ -136,7 +136,7 @@ class Executor {
         refused: `${manifest.kind} ${objectKey(manifest.metadata)} exists in the cluster already; conflictResolution: Overwrite in the policy takes it over`,
       };
     }
-    const body = { ...withOrigin(manifest, existing, key), apiVersion: apiVersionOf(type), kind: type.kind };
+    const body = { ...withOrigin(manifest, existing, key), apiVersion: getApiVersion(type), kind: type.kind };
     try {
       // Unlike apply, create fails if another client has just created the namespace.
       const live =
@@ -207,7 +207,7 @@ async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work:
 function statusOf(ordinal: number, type: ResourceType<KubeObject>, live: AnyObject): ManifestStatus {
   const { name = "", namespace, generation, annotations } = live.metadata;
   const { group, version, kind, resource } = type;
-  const object = { ...live, apiVersion: apiVersionOf(type), kind };
+  const object = { ...live, apiVersion: getApiVersion(type), kind };
   const template = Number(annotations?.[TEMPLATE_GENERATION] ?? 0);
   const { conditions: _, ...status } = live.status ?? {};
   return {

@@ -5,12 +5,12 @@ import { bindingCaches, bindingType } from "../bindings.ts";
 import type { FederationContext } from "../context.ts";
 import { type AnyObject, type MemberStatus, rulesFor } from "../interpreter/index.ts";
 import { clusterOfWorks } from "../names.ts";
-import { BY_BINDING, bindingKeyOf } from "./controller.ts";
+import { BY_BINDING, getBindingKey } from "./controller.ts";
 
 type Status = NonNullable<ResourceBinding["status"]>;
 
 /** Collects the status of an object from its Works, with one entry per cluster. */
-export function aggregated(works: readonly Work[]): AggregatedStatusItem[] {
+export function aggregateStatus(works: readonly Work[]): AggregatedStatusItem[] {
   return works
     .flatMap((work) => {
       const clusterName = clusterOfWorks(work.metadata.namespace);
@@ -30,7 +30,7 @@ export function aggregated(works: readonly Work[]): AggregatedStatusItem[] {
 
 /** Returns a binding's status with the aggregated status and the FullyApplied condition. */
 export function withAggregated({ spec, status = {} }: ResourceBinding, works: readonly Work[], nowMs: number): Status {
-  const items = aggregated(works);
+  const items = aggregateStatus(works);
   const isApplied = (name: string) => items.some(({ clusterName, applied }) => clusterName === name && applied);
   const targets = spec.clusters ?? [];
   const condition =
@@ -84,6 +84,6 @@ export function startStatusController(context: FederationContext): Reconciler {
     },
   });
   for (const informer of bindings.informers) controller.watch(informer, selfKey);
-  controller.watch(works, bindingKeyOf, { changed: (work, old) => !jsonEqual(work.status, old.status) });
+  controller.watch(works, getBindingKey, { changed: (work, old) => !jsonEqual(work.status, old.status) });
   return controller;
 }

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import pixelmatch from "pixelmatch";
 import { PNG } from "pngjs";
-import { differenceOf, LIMIT } from "./compare.ts";
+import { LIMIT, measureDifference } from "./compare.ts";
 import { writeSmall } from "./small-png.ts";
 
 const WORKSPACE = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
@@ -35,7 +35,7 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
   let differs: number;
   do {
     taken = await take();
-    differs = differenceOf(expected, PNG.sync.read(taken));
+    differs = measureDifference(expected, PNG.sync.read(taken));
     if (differs <= LIMIT) {
       for (const old of [actualFile, difference]) rmSync(old, { force: true });
       return;

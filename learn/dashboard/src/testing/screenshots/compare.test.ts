@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { PNG } from "pngjs";
-import { differenceOf, LIMIT } from "./compare.ts";
+import { LIMIT, measureDifference } from "./compare.ts";
 
 /** The coordinates below refer to this picture, so it is not regenerated with the screenshots. */
 const image = PNG.sync.read(readFileSync(new URL("sample.png", import.meta.url)));
@@ -34,7 +34,7 @@ test("letters and edges may be drawn a little differently, and a pixel away", ()
     const moved = new PNG({ width: image.width, height: image.height });
     moved.data.set(image.data);
     image.data.copy(moved.data, Math.max(0, shiftPx) * 4, Math.max(0, -shiftPx) * 4);
-    const difference = differenceOf(image, moved);
+    const difference = measureDifference(image, moved);
     assert.ok(difference <= LIMIT, `${difference} if shifted by ${shiftPx}`);
   }
 });
@@ -47,5 +47,5 @@ const DEFECTS: [string, PNG][] = [
   ["a column has moved", changed({ x: 200, y: 240, width: 140, height: 240 }, (x, y) => at(x - 8, y))],
 ];
 for (const [what, defect] of DEFECTS) {
-  test(`detects that ${what}`, () => assert.ok(differenceOf(image, defect) > LIMIT, `${differenceOf(image, defect)}`));
+  test(`detects that ${what}`, () => assert.ok(measureDifference(image, defect) > LIMIT, `${measureDifference(image, defect)}`));
 }

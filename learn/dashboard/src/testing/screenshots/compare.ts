@@ -11,7 +11,7 @@ const WINDOW = 8;
 export const LIMIT = 5;
 
 /** Returns how many pixels differ in the square that differs most. Small differences in font rendering count as 0. */
-export function differenceOf(a: PNG, b: PNG): number {
+export function measureDifference(a: PNG, b: PNG): number {
   if (a.width !== b.width || a.height !== b.height) return Number.POSITIVE_INFINITY;
   const small = shrink(a);
   const other = shrink(b);

@@ -8,7 +8,7 @@ import { CommandError, throwAll, usageError } from "../../errors.ts";
 import { bool, text } from "../../flags/flag.ts";
 import { FILE_FLAGS, hasFileArguments, readFiles } from "../../objects/files.ts";
 import { printsObjects, resultPrinter, VALIDATE, writeFlags, writeQuery } from "../../objects/write.ts";
-import { printerOf } from "../../print/output.ts";
+import { createPrinter } from "../../print/output.ts";
 import { viewLastApplied } from "./view-last-applied.ts";
 
 const FLAGS = {
@@ -57,7 +57,7 @@ export const apply = command({
     }
     throwAll(errors);
     if (printsObjects(call)) {
-      const print = await printerOf(flags, env.files, [], "given");
+      const print = await createPrinter(flags, env.files, [], "given");
       const items = objects.map(deeplySorted);
       call.print(print(items.length === 1 ? (items[0] as object) : { kind: "List", apiVersion: "v1", metadata: {}, items }));
     }

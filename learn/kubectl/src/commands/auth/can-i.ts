@@ -3,7 +3,7 @@ import { type Call, command } from "../../command.ts";
 import { compactRules, type PolicyRule } from "../../describe/index.ts";
 import { CommandError, PlainError } from "../../errors.ts";
 import { bool, text } from "../../flags/flag.ts";
-import { aligned, TABLE } from "../../print/tab-writer.ts";
+import { alignColumns, TABLE } from "../../print/tab-writer.ts";
 
 const REVIEWS = "/apis/authorization.k8s.io/v1";
 const RESOURCE_VERBS = "get list watch create update patch delete deletecollection use bind impersonate escalate *".split(" ");
@@ -91,5 +91,5 @@ async function listAll({ args, flags, server, namespace, print, printErr }: CanI
     ({ resource, url, names, verbs }) => `${resource}\t[${url}]\t[${names.join(" ")}]\t[${verbs.join(" ")}]\n`,
   );
   const head = flags["no-headers"] ? "" : "Resources\tNon-Resource URLs\tResource Names\tVerbs\n";
-  print(aligned(head + rows.join(""), TABLE));
+  print(alignColumns(head + rows.join(""), TABLE));
 }

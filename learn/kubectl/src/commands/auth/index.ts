@@ -1,6 +1,6 @@
 import { command } from "../../command.ts";
-import { OUTPUT_FLAGS, printerOf } from "../../print/output.ts";
-import { aligned, TABLE } from "../../print/tab-writer.ts";
+import { createPrinter, OUTPUT_FLAGS } from "../../print/output.ts";
+import { alignColumns, TABLE } from "../../print/tab-writer.ts";
 import { canI } from "./can-i.ts";
 
 const REVIEW = { apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview", metadata: {} };
@@ -19,7 +19,7 @@ const whoAmI = command({
   flags: OUTPUT_FLAGS,
   async run({ server, flags, env, print }) {
     const response = await server.request("/apis/authentication.k8s.io/v1/selfsubjectreviews", { method: "POST", body: REVIEW });
-    if (flags.output !== "") return print((await printerOf(flags, env.files, [], "declared"))(response));
+    if (flags.output !== "") return print((await createPrinter(flags, env.files, [], "declared"))(response));
     const { username, uid, groups = [], extra = {} }: UserInfo = response.status.userInfo;
     const rows = [
       ["ATTRIBUTE", "VALUE"],
@@ -30,7 +30,7 @@ const whoAmI = command({
         .sort()
         .map((key) => [`Extra: ${key}`, `[${extra[key]?.join(" ")}]`]),
     ];
-    print(aligned(rows.map((cells) => `${cells.join("\t")}\n`).join(""), TABLE));
+    print(alignColumns(rows.map((cells) => `${cells.join("\t")}\n`).join(""), TABLE));
   },
 });
 

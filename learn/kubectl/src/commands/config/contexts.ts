@@ -1,8 +1,8 @@
 import { command } from "../../command.ts";
 import { CommandError, throwAll } from "../../errors.ts";
 import { bool, text } from "../../flags/flag.ts";
-import { aligned, TABLE } from "../../print/tab-writer.ts";
-import { checkCount, pathOf, readConfig, writeConfig } from "./file.ts";
+import { alignColumns, TABLE } from "../../print/tab-writer.ts";
+import { checkCount, getKubeconfigPath, readConfig, writeConfig } from "./file.ts";
 
 export const currentContext = command({
   name: "current-context",
@@ -45,7 +45,7 @@ export const getContexts = command({
         user,
         namespace,
       ]);
-      print(aligned([...head, ...rows].map((cells) => `${cells.map((cell) => cell ?? "").join("\t")}\n`).join(""), TABLE));
+      print(alignColumns([...head, ...rows].map((cells) => `${cells.map((cell) => cell ?? "").join("\t")}\n`).join(""), TABLE));
     }
     throwAll(missing.map((name) => new CommandError(`context ${name} not found`)));
   },
@@ -109,9 +109,9 @@ export const renameContext = command({
     const config = await readConfig(call);
     const contexts = config.contexts ?? [];
     const failed = `cannot rename the context ${JSON.stringify(from)}`;
-    if (!contexts.some(({ name }) => name === from)) throw new CommandError(`${failed}, it's not in ${pathOf(call)}`);
+    if (!contexts.some(({ name }) => name === from)) throw new CommandError(`${failed}, it's not in ${getKubeconfigPath(call)}`);
     if (contexts.some(({ name }) => name === to))
-      throw new CommandError(`${failed}, the context ${JSON.stringify(to)} already exists in ${pathOf(call)}`);
+      throw new CommandError(`${failed}, the context ${JSON.stringify(to)} already exists in ${getKubeconfigPath(call)}`);
     const renamed = contexts.map((each) => (each.name === from ? { ...each, name: to } : each));
     const current = config["current-context"] === from ? to : config["current-context"];
     await writeConfig(call, { ...config, contexts: renamed, "current-context": current });
@@ -144,11 +144,12 @@ const deleteCommand = (what: "cluster" | "context" | "user") =>
       const config = await readConfig(call);
       const list = `${what}s` as const;
       const left = (config[list] ?? []).filter((each) => each.name !== name);
-      if (left.length === (config[list]?.length ?? 0)) throw new CommandError(`cannot delete ${what} ${name}, not in ${pathOf(call)}`);
+      if (left.length === (config[list]?.length ?? 0))
+        throw new CommandError(`cannot delete ${what} ${name}, not in ${getKubeconfigPath(call)}`);
       if (what === "context" && config["current-context"] === name)
         call.printErr('warning: this removed your active context, use "kubectl config use-context" to select a different one\n');
       await writeConfig(call, { ...config, [list]: left });
-      call.print(`deleted ${what} ${name} from ${pathOf(call)}\n`);
+      call.print(`deleted ${what} ${name} from ${getKubeconfigPath(call)}\n`);
     },
   });
 

@@ -26,10 +26,10 @@ export interface CompleteConfig extends Kubeconfig {
   "current-context": string;
 }
 
-export const pathOf = ({ env, flags }: Call): string => flags.kubeconfig || env.kubeconfig;
+export const getKubeconfigPath = ({ env, flags }: Call): string => flags.kubeconfig || env.kubeconfig;
 
 export async function readConfig(call: Call): Promise<CompleteConfig> {
-  const config = await readKubeconfig(call.env, pathOf(call));
+  const config = await readKubeconfig(call.env, getKubeconfigPath(call));
   return {
     kind: "Config",
     apiVersion: "v1",
@@ -41,7 +41,7 @@ export async function readConfig(call: Call): Promise<CompleteConfig> {
 }
 
 export const writeConfig = (call: Call, config: CompleteConfig): Promise<void> =>
-  writeKubeconfig(call.env, pathOf(call), {
+  writeKubeconfig(call.env, getKubeconfigPath(call), {
     ...config,
     clusters: entries(config.clusters, "cluster"),
     users: entries(config.users, "user"),

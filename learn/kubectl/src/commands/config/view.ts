@@ -1,7 +1,7 @@
 import { command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
 import { bool } from "../../flags/flag.ts";
-import { OUTPUT_FLAGS, printerOf } from "../../print/output.ts";
+import { createPrinter, OUTPUT_FLAGS } from "../../print/output.ts";
 import { type CompleteConfig, readConfig } from "./file.ts";
 
 /** The fields that are redacted without --raw. */
@@ -26,7 +26,7 @@ export const view = command({
     const config = await readConfig(call);
     const chosen = flags.minify ? minified(config, flags.context || config["current-context"]) : config;
     const shown = flags.raw ? chosen : withoutSecrets(chosen);
-    print((await printerOf({ ...flags, output: flags.output || "yaml" }, env.files, [], "given"))(shown));
+    print((await createPrinter({ ...flags, output: flags.output || "yaml" }, env.files, [], "given"))(shown));
   },
 });
 

@@ -2,7 +2,7 @@ import { configKeyErrors } from "@flotilla/api/names.ts";
 import { toBase64 } from "@flotilla/base";
 import { CommandError } from "../../errors.ts";
 import { type CheckKey, readValues, SOURCE_FLAGS } from "../../flags/key-values.ts";
-import { quoted } from "../../print/go-text.ts";
+import { quote } from "../../print/go-text.ts";
 import { generator } from "./generator.ts";
 
 export const configMap = generator({
@@ -41,12 +41,12 @@ const checkKey =
   (name: string): CheckKey =>
   (key, taken) => {
     const problems = configKeyErrors(key);
-    if (problems.length > 0) throw new CommandError(`${quoted(key)} is not a valid key name for a ConfigMap: ${problems.join(",")}`);
+    if (problems.length > 0) throw new CommandError(`${quote(key)} is not a valid key name for a ConfigMap: ${problems.join(",")}`);
     const existing = taken.get(key);
     const field = existing && textOf(existing) === undefined ? "BinaryData" : "Data";
     if (taken.has(key))
       throw new CommandError(
-        `cannot add key ${quoted(key)}, another key by that name already exists in ${field} for ConfigMap ${quoted(name)}`,
+        `cannot add key ${quote(key)}, another key by that name already exists in ${field} for ConfigMap ${quote(name)}`,
       );
   };
 

@@ -1,6 +1,6 @@
 import { CommandError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
-import { selectorOf } from "../../objects/selector.ts";
+import { parseSelector } from "../../objects/selector.ts";
 import { generator } from "./generator.ts";
 
 const NUMBER = /^\d+%?$/;
@@ -28,7 +28,7 @@ export const disruptionBudget = generator({
     if (max !== "" && !NUMBER.test(max)) throw new CommandError("invalid format specified for max-unavailable");
     const spec = {
       ...(min === "" ? {} : { minAvailable: numberOrPercent(min) }),
-      selector: selectorOf(flags.selector),
+      selector: parseSelector(flags.selector),
       ...(max === "" ? {} : { maxUnavailable: numberOrPercent(max) }),
     };
     const status = { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 };

@@ -1,7 +1,7 @@
 import type { KubeObject } from "@flotilla/api";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Call, Command } from "../../command.ts";
-import { CommandError, messageOf, usageError } from "../../errors.ts";
+import { CommandError, formatError, usageError } from "../../errors.ts";
 import type { Flags } from "../../flags/flag.ts";
 import { lastApplied } from "../../objects/last-applied.ts";
 import { createFlags, resultPrinter, writeQuery } from "../../objects/write.ts";
@@ -53,12 +53,12 @@ async function send(call: Call<CreateFlags>, object: KubeObject, global: boolean
       query: writeQuery(call),
     });
   } catch (error) {
-    throw failure === undefined ? error : new CommandError(`failed to create ${failure}${messageOf(error)}`);
+    throw failure === undefined ? error : new CommandError(`failed to create ${failure}${formatError(error)}`);
   }
 }
 
 /** Splits "key=value". The value may contain "=". */
-export function pairOf(text: string): [string, string] {
+export function parsePair(text: string): [string, string] {
   const equals = text.indexOf("=");
   return [text.slice(0, equals), text.slice(equals + 1)];
 }

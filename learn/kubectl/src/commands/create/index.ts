@@ -1,7 +1,7 @@
 import { command } from "../../command.ts";
 import { CommandError, throwAll, usageError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
-import { FILE_FLAGS, hasFileArguments, readFiles, textsOf } from "../../objects/files.ts";
+import { FILE_FLAGS, hasFileArguments, readFiles, readTexts } from "../../objects/files.ts";
 import { LAST_APPLIED, lastApplied } from "../../objects/last-applied.ts";
 import { createFlags, createObject, resultPrinter, withSource, writeQuery } from "../../objects/write.ts";
 import { clusterRoleBinding, roleBinding } from "./bindings.ts";
@@ -44,7 +44,7 @@ export const create = command({
     if (!hasFileArguments(flags)) throw new CommandError("must specify one of -f and -k");
     if (flags.raw !== "") {
       if (flags.filename.length !== 1) throw new CommandError("--raw can only use a single local file or stdin");
-      const [file] = await textsOf(env, flags);
+      const [file] = await readTexts(env, flags);
       return call.print(await server.requestText(flags.raw, { method: "POST", body: file?.text }));
     }
     const report = await resultPrinter(call);

@@ -1,6 +1,6 @@
 import { CommandError } from "../../errors.ts";
 import { repeated, text } from "../../flags/flag.ts";
-import { generator, pairOf } from "./generator.ts";
+import { generator, parsePair } from "./generator.ts";
 
 /** `host/path=service:port`, and after a comma `tls` or `tls=secret`. */
 const RULE = /^([\w*\-.]*)(\/.*)=([\w-]+:[\w-]+)(?:,(tls)=?([\w-]+)?)?/;
@@ -40,7 +40,7 @@ export const ingress = generator({
       if (!annotation.includes("=")) throw new CommandError(`annotation ${annotation} is invalid and should be in format key=[value]`);
     if (fallback !== "" && fallback.split(":").length !== 2)
       throw new CommandError("default-backend should be in format servicename:serviceport");
-    const annotations = Object.fromEntries(flags.annotation.map(pairOf));
+    const annotations = Object.fromEntries(flags.annotation.map(parsePair));
     const tls = tlsOf(rules);
     const spec = {
       ...(flags.class === "" ? {} : { ingressClassName: flags.class }),

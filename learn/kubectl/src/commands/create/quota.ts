@@ -1,6 +1,6 @@
 import { CommandError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
-import { limitsOf } from "../../objects/limits.ts";
+import { parseLimits } from "../../objects/limits.ts";
 import { generator } from "./generator.ts";
 
 export const quota = generator({
@@ -15,7 +15,7 @@ export const quota = generator({
   },
   failure: "quota: ",
   make({ flags }, name) {
-    const hard = limitsOf(flags.hard);
+    const hard = parseLimits(flags.hard);
     const scopes = flags.scopes === "" ? [] : flags.scopes.split(",");
     if (scopes.includes("")) throw new CommandError('invalid resource quota scope ""');
     const spec = { ...(flags.hard !== "" ? { hard } : {}), ...(scopes.length > 0 ? { scopes } : {}) };

@@ -5,7 +5,7 @@ import { type Command, command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
 import { type CheckKey, readValues, SOURCE_FLAGS } from "../../flags/key-values.ts";
-import { quoted } from "../../print/go-text.ts";
+import { quote } from "../../print/go-text.ts";
 import { generator } from "./generator.ts";
 
 const FAILURE = "secret ";
@@ -23,7 +23,7 @@ const secretOf = (name: string, type: string, values: ReadonlyMap<string, Uint8A
 
 const checkKey: CheckKey = (key, taken) => {
   const problems = configKeyErrors(key);
-  if (problems.length > 0) throw new CommandError(`${quoted(key)} is not valid key name for a Secret ${problems.join(";")}`);
+  if (problems.length > 0) throw new CommandError(`${quote(key)} is not valid key name for a Secret ${problems.join(";")}`);
   if (taken.has(key)) throw new CommandError(`cannot add key ${key}, another key by that name already exists`);
 };
 

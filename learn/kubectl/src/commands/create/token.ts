@@ -1,7 +1,7 @@
 import { command } from "../../command.ts";
-import { CommandError, messageOf, usageError } from "../../errors.ts";
+import { CommandError, formatError, usageError } from "../../errors.ts";
 import { duration, repeated, text } from "../../flags/flag.ts";
-import { OUTPUT_FLAGS, printerOf } from "../../print/output.ts";
+import { createPrinter, OUTPUT_FLAGS } from "../../print/output.ts";
 
 const BOUND_KINDS: Record<string, string> = { Node: "v1", Pod: "v1", Secret: "v1" };
 
@@ -28,11 +28,11 @@ export const token = command({
       ...(flags.duration > 0 ? { expirationSeconds: flags.duration / 1000 } : {}),
       ...boundObject(flags),
     };
-    const show = flags.output === "" && flags.template === "" ? undefined : await printerOf(flags, env.files, [], "declared");
+    const show = flags.output === "" && flags.template === "" ? undefined : await createPrinter(flags, env.files, [], "declared");
     const request = { kind: "TokenRequest", apiVersion: "authentication.k8s.io/v1", metadata: {}, spec, status: {} };
     const address = `/api/v1/namespaces/${namespace}/serviceaccounts/${args[0]}/token`;
     const response = await server.request(address, { method: "POST", body: request }).catch((error) => {
-      throw new CommandError(`failed to create token: ${messageOf(error)}`, 1, { cause: error });
+      throw new CommandError(`failed to create token: ${formatError(error)}`, 1, { cause: error });
     });
     if (!response.status?.token) throw new CommandError("failed to create token: no token in server response");
     print(show ? show(response) : `${response.status.token}\n`);

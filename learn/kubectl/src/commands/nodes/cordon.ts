@@ -1,6 +1,6 @@
 import type { Node } from "@flotilla/api";
 import { type Call, type Command, command } from "../../command.ts";
-import { messageOf, throwAll, usageError } from "../../errors.ts";
+import { formatError, throwAll, usageError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
 import type { ResourceInfo } from "../../objects/found.ts";
 import { findTargets } from "../../objects/targets.ts";
@@ -12,13 +12,13 @@ export const NODE_FLAGS = { "dry-run": dryRun, selector: text("Only nodes with t
 type NodeCall = Call<typeof NODE_FLAGS>;
 
 /** Results for nodes and pods are always printed in the default format. */
-export const reportOf = (call: NodeCall) => {
+export const createReporter = (call: NodeCall) => {
   const flags = { output: "", template: "", "allow-missing-template-keys": true, "show-managed-fields": false };
   return resultPrinter({ ...call, flags: { ...flags, "dry-run": call.flags["dry-run"] } });
 };
 
 /** @throws CommandError unless nodes are given either by name or by selector */
-export async function nodesOf(call: NodeCall, usage: string): Promise<readonly ResourceInfo[]> {
+export async function resolveNodes(call: NodeCall, usage: string): Promise<readonly ResourceInfo[]> {
   const { args, flags, path } = call;
   if (args.length === 0 && !call.given("selector")) throw usageError(path, `USAGE: ${usage} [flags]`);
   if (args.length > 0 && flags.selector !== "") throw usageError(path, "error: cannot specify both a node name and a --selector option");
@@ -35,7 +35,7 @@ export async function nodesOf(call: NodeCall, usage: string): Promise<readonly R
 /** Marks the nodes as unschedulable or schedulable. */
 export async function setCordon(call: NodeCall, nodes: readonly ResourceInfo[], cordoned: boolean): Promise<void> {
   const { flags, server, printErr } = call;
-  const report = await reportOf(call);
+  const report = await createReporter(call);
   const verb = cordoned ? "cordon" : "uncordon";
   for (const node of nodes) {
     if (((node.object as Node).spec?.unschedulable ?? false) === cordoned) {
@@ -48,7 +48,7 @@ export async function setCordon(call: NodeCall, nodes: readonly ResourceInfo[], 
       if (flags["dry-run"] !== "client") await patchObject(server, node, "strategic", patch, query);
       report(node.object, `${verb}ed`);
     } catch (error) {
-      printErr(`error: unable to ${verb} node ${JSON.stringify(node.name)}: ${messageOf(error)}\n`);
+      printErr(`error: unable to ${verb} node ${JSON.stringify(node.name)}: ${formatError(error)}\n`);
     }
   }
 }
@@ -60,7 +60,7 @@ const cordonCommand = (name: string, summary: string, cordoned: boolean): Comman
     usage: "NODE",
     flags: NODE_FLAGS,
     examples: [[`kubectl ${name} worker1`, summary]],
-    run: async (call) => setCordon(call, await nodesOf(call, `${name} NODE`), cordoned),
+    run: async (call) => setCordon(call, await resolveNodes(call, `${name} NODE`), cordoned),
   });
 
 export const cordon = cordonCommand("cordon", "Mark nodes as unschedulable", true);

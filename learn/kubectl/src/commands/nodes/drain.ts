@@ -1,11 +1,11 @@
 import { isApiError, isNotFound, type Pod } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
 import { type Call, command } from "../../command.ts";
-import { AggregateCommandError, CommandError, messageOf, PlainError, throwAll } from "../../errors.ts";
+import { AggregateCommandError, CommandError, formatError, PlainError, throwAll } from "../../errors.ts";
 import { bool, duration, int, text } from "../../flags/flag.ts";
 import type { ResourceInfo } from "../../objects/found.ts";
 import { deadline } from "../../wait/deadline.ts";
-import { NODE_FLAGS, nodesOf, reportOf, setCordon } from "./cordon.ts";
+import { createReporter, NODE_FLAGS, resolveNodes, setCordon } from "./cordon.ts";
 import { podsForDeletion } from "./drained-pods.ts";
 
 const RETRY_MS = 5000;
@@ -31,22 +31,22 @@ export const drain = command({
   flags: FLAGS,
   async run(call) {
     const { printErr } = call;
-    const nodes = await nodesOf(call, "drain NODE");
+    const nodes = await resolveNodes(call, "drain NODE");
     await setCordon(call, nodes, true);
-    const report = await reportOf(call);
+    const report = await createReporter(call);
     const pending: { name: string; error: unknown }[] = [];
     for (const node of nodes) {
       try {
         await drainNode(call, node);
         report(node.object, "drained");
       } catch (error) {
-        printErr(`error: unable to drain node ${JSON.stringify(node.name)} due to error: ${messageOf(error)}, continuing command...\n`);
+        printErr(`error: unable to drain node ${JSON.stringify(node.name)} due to error: ${formatError(error)}, continuing command...\n`);
         pending.push({ name: node.name, error });
       }
     }
     if (pending.length === 0) return;
     printErr(`There are pending nodes to be drained:\n${pending.map(({ name }) => ` ${name}\n`).join("")}`);
-    throwAll(pending.map(({ error }) => new PlainError(messageOf(error))));
+    throwAll(pending.map(({ error }) => new PlainError(formatError(error))));
   },
 });
 
@@ -86,8 +86,8 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
     } catch (error) {
       if (isNotFound(error)) return;
       if (!isApiError(error, "TooManyRequests"))
-        throw new CommandError(`error when evicting ${id}: ${messageOf(error)}`, 1, { cause: error });
-      printErr(`error when evicting ${id} (will retry after 5s): ${messageOf(error)}\n`);
+        throw new CommandError(`error when evicting ${id}: ${formatError(error)}`, 1, { cause: error });
+      printErr(`error when evicting ${id} (will retry after 5s): ${formatError(error)}\n`);
       await sleep(env.clock, RETRY_MS, env.signal);
     }
   }
@@ -103,5 +103,5 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
       );
     await sleep(env.clock, POLL_MS, env.signal);
   }
-  (await reportOf(call))({ ...pod, apiVersion: "v1", kind: "Pod" }, evicts ? "evicted" : "deleted");
+  (await createReporter(call))({ ...pod, apiVersion: "v1", kind: "Pod" }, evicts ? "evicted" : "deleted");
 }

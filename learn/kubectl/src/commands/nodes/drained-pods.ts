@@ -1,5 +1,5 @@
 import { isNotFound, type Pod } from "@flotilla/api";
-import { messageOf } from "../../errors.ts";
+import { formatError } from "../../errors.ts";
 import type { DrainCall } from "./drain.ts";
 
 /** The drain filter's result for one pod. Without a warning or error, nothing is printed about it. */
@@ -41,8 +41,8 @@ async function deleteStatusOf(pod: Pod, { flags, server }: DrainCall): Promise<P
     );
     if (missing)
       return isNotFound(missing) && flags.force
-        ? { remove: true, warning: messageOf(missing) }
-        : { remove: false, error: messageOf(missing) };
+        ? { remove: true, warning: formatError(missing) }
+        : { remove: false, error: formatError(missing) };
     if (!flags["ignore-daemonsets"]) return { remove: false, error: "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)" };
     return { remove: false, warning: "ignoring DaemonSet-managed Pods" };
   }

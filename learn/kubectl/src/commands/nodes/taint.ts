@@ -7,7 +7,7 @@ import { CommandError, throwAll, usageError } from "../../errors.ts";
 import { bool, text } from "../../flags/flag.ts";
 import { findTargets } from "../../objects/targets.ts";
 import { patchObject, resultPrinter, VALIDATE, writeFlags, writeQuery } from "../../objects/write.ts";
-import { quoted } from "../../print/go-text.ts";
+import { quote } from "../../print/go-text.ts";
 
 const FLAGS = {
   ...writeFlags("kubectl-taint"),
@@ -115,7 +115,7 @@ function reorganized({ metadata, spec }: Node, { add, remove }: Changes, overwri
     const rest = taints.filter((each) => !matches(each, taint));
     removed = rest.length < taints.length;
     taints = rest;
-    return removed ? [] : [new CommandError(`taint ${quoted(taint.key + (taint.effect === "" ? "" : `:${taint.effect}`))} not found`)];
+    return removed ? [] : [new CommandError(`taint ${quote(taint.key + (taint.effect === "" ? "" : `:${taint.effect}`))} not found`)];
   });
   throwAll(errors);
   return { taints, outcome: overwrite || (added && removed) ? "modified" : added ? "tainted" : "untainted" };

@@ -1,7 +1,7 @@
 /** The shared implementation of `rollout pause`, `resume` and `restart`, which each patch a single field. */
 import type { KubeObject } from "@flotilla/api";
 import type { Call, Command } from "../../command.ts";
-import { CommandError, messageOf, throwAll } from "../../errors.ts";
+import { CommandError, formatError, throwAll } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
 import { FILE_FLAGS, hasFileArguments } from "../../objects/files.ts";
 import type { ResourceInfo } from "../../objects/found.ts";
@@ -52,6 +52,6 @@ function patchFor({ kind, name, object }: ResourceInfo, make: (object: KubeObjec
   try {
     return make(object);
   } catch (error) {
-    throw new CommandError(`error: ${groupResource(kind)} ${JSON.stringify(name)} ${messageOf(error)}`, 1, { cause: error });
+    throw new CommandError(`error: ${groupResource(kind)} ${JSON.stringify(name)} ${formatError(error)}`, 1, { cause: error });
   }
 }

@@ -1,7 +1,7 @@
 import type { Deployment } from "@flotilla/api";
 import { type Call, command } from "../../command.ts";
 import { Description, describePodTemplate, reader } from "../../describe/index.ts";
-import { CommandError, messageOf } from "../../errors.ts";
+import { CommandError, formatError } from "../../errors.ts";
 import { int, text } from "../../flags/flag.ts";
 import { FILE_FLAGS, hasFileArguments } from "../../objects/files.ts";
 import type { ResourceInfo } from "../../objects/found.ts";
@@ -9,7 +9,7 @@ import { LAST_APPLIED } from "../../objects/last-applied.ts";
 import { REVISION, withoutHash } from "../../objects/replica-sets.ts";
 import { findTargets, forEach } from "../../objects/targets.ts";
 import { patchObject, resultPrinter, writeFlags } from "../../objects/write.ts";
-import { type Revision, revisionsOf } from "../../rollout/history.ts";
+import { listRevisions, type Revision } from "../../rollout/history.ts";
 
 const { "field-manager": _, ...WRITE_FLAGS } = writeFlags("");
 const FLAGS = {
@@ -47,7 +47,7 @@ export const undo = command({
 async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
   const { flags, server, env } = call;
   const requested = flags["to-revision"];
-  const revisions = await revisionsOf(reader(server), found);
+  const revisions = await listRevisions(reader(server), found);
   const target = requested === 0 ? revisions.at(-2) : revisions.find(({ number }) => number === requested);
   if (!target) {
     if (requested !== 0) throw new CommandError(`unable to find specified revision ${requested} in history`);
@@ -65,7 +65,7 @@ async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
     throw new CommandError("you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume' and try again");
   if (target.current) return `skipped rollback (current template already matches revision ${requested})`;
   await restore(call, found, target).catch((error) => {
-    throw new CommandError(`failed restoring revision ${requested}: ${messageOf(error)}`, 1, { cause: error });
+    throw new CommandError(`failed restoring revision ${requested}: ${formatError(error)}`, 1, { cause: error });
   });
   return "rolled back";
 }

@@ -2,7 +2,7 @@
 import { cloneJson, type KubeObject, type PodSpec } from "@flotilla/api";
 import { differences } from "../../apply/client-side.ts";
 import type { Call } from "../../command.ts";
-import { CommandError, messageOf, PlainError, throwAll } from "../../errors.ts";
+import { CommandError, formatError, PlainError, throwAll } from "../../errors.ts";
 import { bool, text, type Values } from "../../flags/flag.ts";
 import { FILE_FLAGS, readFiles } from "../../objects/files.ts";
 import type { ResourceInfo } from "../../objects/found.ts";
@@ -25,7 +25,7 @@ export function checkLocal({ flags }: SetCall): void {
     throw new CommandError("cannot specify --local and --dry-run=server - did you mean --dry-run=client?");
 }
 
-export async function targetsOf(call: SetCall, resources: readonly string[]): Promise<readonly ResourceInfo[]> {
+export async function resolveTargets(call: SetCall, resources: readonly string[]): Promise<readonly ResourceInfo[]> {
   const { env, kinds, flags, context } = call;
   const { found, errors } = flags.local
     ? await readFiles(env, kinds, flags, context)
@@ -67,7 +67,7 @@ export async function changeAll(call: SetCall, targets: readonly ResourceInfo[],
     try {
       report(await patchObject(server, found, "strategic", patch, writeQuery(call)), done);
     } catch (error) {
-      errors.push(failure === "" ? error : new CommandError(`${failure} ${messageOf(error)}`));
+      errors.push(failure === "" ? error : new CommandError(`${failure} ${formatError(error)}`));
     }
   }
   throwAll(errors);
@@ -83,7 +83,7 @@ interface Templated extends KubeObject {
 }
 
 /** Returns the pod spec in a workload or a pod. @throws CommandError if there is none */
-export function podSpecOf(object: KubeObject): PodSpec {
+export function getPodSpec(object: KubeObject): PodSpec {
   const { spec } = object as Templated;
   if (object.kind === "Pod" && spec) return spec;
   const template = (spec?.jobTemplate ?? (object as Templated)).spec?.template?.spec;

@@ -5,7 +5,7 @@ import { CommandError } from "../../errors.ts";
 import { bool, list, repeated, text } from "../../flags/flag.ts";
 import { hasFileArguments } from "../../objects/files.ts";
 import { findTargets } from "../../objects/targets.ts";
-import { changeAll, checkLocal, matching, ONE_RESOURCE, podSpecOf, SET_FLAGS, targetsOf } from "./change.ts";
+import { changeAll, checkLocal, getPodSpec, matching, ONE_RESOURCE, resolveTargets, SET_FLAGS } from "./change.ts";
 
 const FLAGS = {
   ...SET_FLAGS,
@@ -49,11 +49,11 @@ export const env = command({
     const { added, removed } = readVariables([...flags.env, ...changes]);
     added.push(...(await variablesFrom(call)));
     for (const variable of added) variable.name = flags.prefix + variable.name;
-    await changeAll(call, await targetsOf(call, resources), {
+    await changeAll(call, await resolveTargets(call, resources), {
       done: "env updated",
       failure: "failed to patch env update to pod template:",
       change(object) {
-        const { containers, initContainers } = podSpecOf(object);
+        const { containers, initContainers } = getPodSpec(object);
         const chosen = [...matching(containers, flags.containers), ...matching(initContainers, flags.containers)];
         const id = `${object.kind}/${object.metadata.name}`;
         if (chosen.length === 0)

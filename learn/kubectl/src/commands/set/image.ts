@@ -2,7 +2,7 @@ import { command } from "../../command.ts";
 import { CommandError, throwAll } from "../../errors.ts";
 import { hasFileArguments } from "../../objects/files.ts";
 import { splitPairs } from "../../objects/pairs.ts";
-import { changeAll, checkLocal, ONE_RESOURCE, PartialUpdateError, podSpecOf, SET_FLAGS, targetsOf } from "./change.ts";
+import { changeAll, checkLocal, getPodSpec, ONE_RESOURCE, PartialUpdateError, resolveTargets, SET_FLAGS } from "./change.ts";
 
 export const image = command({
   name: "image",
@@ -17,7 +17,7 @@ export const image = command({
     const { args, flags } = call;
     const { resources, pairs } = splitPairs(args, "image");
     const images = pairs.map(imageOf);
-    const targets = resources.length === 0 && !hasFileArguments(flags) ? [] : await targetsOf(call, resources);
+    const targets = resources.length === 0 && !hasFileArguments(flags) ? [] : await resolveTargets(call, resources);
     const problems = [
       flags.all && flags.selector !== "" && "cannot set --all and --selector at the same time",
       resources.length === 0 && !hasFileArguments(flags) && ONE_RESOURCE,
@@ -32,7 +32,7 @@ export const image = command({
       done: "image updated",
       failure: "failed to patch image update to pod template:",
       change(object) {
-        const { containers, initContainers = [] } = podSpecOf(object);
+        const { containers, initContainers = [] } = getPodSpec(object);
         const missing = images.filter(([name, value]) => {
           const found = [...containers, ...initContainers].filter((container) => name === "*" || container.name === name);
           for (const container of found) container.image = value;

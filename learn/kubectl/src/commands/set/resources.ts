@@ -1,8 +1,8 @@
 import { command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
-import { limitsOf } from "../../objects/limits.ts";
-import { changeAll, checkLocal, matching, podSpecOf, SET_FLAGS, targetsOf } from "./change.ts";
+import { parseLimits } from "../../objects/limits.ts";
+import { changeAll, checkLocal, getPodSpec, matching, resolveTargets, SET_FLAGS } from "./change.ts";
 
 export const resources = command({
   name: "resources",
@@ -17,18 +17,18 @@ export const resources = command({
   },
   async run(call) {
     const { args, flags } = call;
-    const targets = await targetsOf(call, args);
+    const targets = await resolveTargets(call, args);
     checkLocal(call);
     if (flags.all && flags.selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
     if (flags.limits === "" && flags.requests === "")
       throw new CommandError("you must specify an update to requests or limits (in the form of --requests/--limits)");
-    const limits = limitsOf(flags.limits);
-    const requests = limitsOf(flags.requests);
+    const limits = parseLimits(flags.limits);
+    const requests = parseLimits(flags.requests);
     await changeAll(call, targets, {
       done: "resource requirements updated",
       failure: "failed to patch resources update to pod template",
       change(object) {
-        const { containers, initContainers } = podSpecOf(object);
+        const { containers, initContainers } = getPodSpec(object);
         const chosen = [...matching(containers, flags.containers), ...matching(initContainers, flags.containers)];
         if (chosen.length === 0) throw new CommandError(`error: unable to find container named ${flags.containers}`);
         for (const container of chosen) {

@@ -1,8 +1,8 @@
 import { command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
-import { selectorOf } from "../../objects/selector.ts";
-import { changeAll, SET_FLAGS, targetsOf } from "./change.ts";
+import { parseSelector } from "../../objects/selector.ts";
+import { changeAll, resolveTargets, SET_FLAGS } from "./change.ts";
 
 const { selector: _, ...FLAGS } = SET_FLAGS;
 
@@ -16,9 +16,9 @@ export const selector = command({
     const { args, flags } = call;
     const expression = args.at(-1);
     if (expression === undefined) throw new CommandError("one selector is required");
-    const { matchLabels, matchExpressions } = selectorOf(expression);
+    const { matchLabels, matchExpressions } = parseSelector(expression);
     const withSelector = { ...call, flags: { ...flags, selector: "" } };
-    await changeAll(withSelector, await targetsOf(withSelector, args.slice(0, -1)), {
+    await changeAll(withSelector, await resolveTargets(withSelector, args.slice(0, -1)), {
       done: "selector updated",
       failure: "",
       always: true,

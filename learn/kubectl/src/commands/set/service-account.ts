@@ -1,6 +1,6 @@
 import { command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
-import { changeAll, checkLocal, podSpecOf, SET_FLAGS, targetsOf } from "./change.ts";
+import { changeAll, checkLocal, getPodSpec, resolveTargets, SET_FLAGS } from "./change.ts";
 
 const { selector: _, ...FLAGS } = SET_FLAGS;
 
@@ -17,12 +17,12 @@ export const serviceAccount = command({
     checkLocal(withSelector);
     const name = args.at(-1);
     if (name === undefined) throw new CommandError("serviceaccount is required");
-    await changeAll(withSelector, await targetsOf(withSelector, args.slice(0, -1)), {
+    await changeAll(withSelector, await resolveTargets(withSelector, args.slice(0, -1)), {
       done: "serviceaccount updated",
       failure: "failed to patch ServiceAccountName",
       always: true,
       change(object) {
-        podSpecOf(object).serviceAccountName = name;
+        getPodSpec(object).serviceAccountName = name;
       },
     });
   },

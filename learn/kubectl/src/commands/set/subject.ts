@@ -3,7 +3,7 @@ import { jsonEqual } from "@flotilla/api/json-equal.ts";
 import { command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
 import { repeated } from "../../flags/flag.ts";
-import { changeAll, checkLocal, SET_FLAGS, targetsOf } from "./change.ts";
+import { changeAll, checkLocal, resolveTargets, SET_FLAGS } from "./change.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
 
@@ -21,7 +21,7 @@ export const subject = command({
   },
   async run(call) {
     const { args, flags, namespace } = call;
-    const targets = await targetsOf(call, args);
+    const targets = await resolveTargets(call, args);
     checkLocal(call);
     if (flags.all && flags.selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
     if (flags.user.length + flags.group.length + flags.serviceaccount.length === 0)

@@ -2,11 +2,11 @@
 
 import { isObject } from "@flotilla/api";
 import { zip } from "@flotilla/base";
-import { printed } from "../go-printf.ts";
-import { quoted } from "../go-text.ts";
-import { GoNumber, isTrue, numberOf, typeOf } from "../go-values.ts";
+import { sprint } from "../go-printf.ts";
+import { quote } from "../go-text.ts";
+import { GoNumber, getGoType, isTrue, toGoNumber } from "../go-values.ts";
 import { callFunction } from "./functions.ts";
-import { type Command, type ErrorNode, type Node, type Operand, type Pipe, textOf } from "./nodes.ts";
+import { type Command, type ErrorNode, formatNode, type Node, type Operand, type Pipe } from "./nodes.ts";
 import { NAME, type Template } from "./parse.ts";
 
 /** The maximum depth of template calls. */
@@ -83,7 +83,7 @@ class Run {
         return undefined;
       case "print": {
         const { data } = this.pipe(node.pipe, dot, variables);
-        if (node.pipe.variables.length === 0) this.text += data === undefined ? "<no value>" : printed([data]);
+        if (node.pipe.variables.length === 0) this.text += data === undefined ? "<no value>" : sprint([data]);
         return undefined;
       }
       case "if":
@@ -98,7 +98,7 @@ class Run {
       case "template": {
         this.errorNode = node;
         const nodes = this.template.defined.get(node.name);
-        if (!nodes) throw this.error(`template ${quoted(node.name)} not defined`);
+        if (!nodes) throw this.error(`template ${quote(node.name)} not defined`);
         const value = node.pipe ? this.pipe(node.pipe, dot, variables) : rootValue(undefined);
         const { current } = this;
         this.current = node.name;
@@ -128,15 +128,15 @@ class Run {
   private entriesOf(data: unknown, variables: number): [Value, Value][] {
     if (data === undefined) return [];
     if (Array.isArray(data)) return data.map((item, at) => [rootValue(new GoNumber(at, "int")), member(item)]);
-    const number = numberOf(data);
+    const number = toGoNumber(data);
     if (number && number.type !== "float64") {
-      if (variables > 1) throw this.error(`can't use ${printed([data])} to iterate over more than one variable`);
+      if (variables > 1) throw this.error(`can't use ${sprint([data])} to iterate over more than one variable`);
       return Array.from({ length: Math.max(0, Number(number.value)) }, (_, at) => [
         rootValue(undefined),
         rootValue(new GoNumber(at, number.type)),
       ]);
     }
-    if (!isObject(data) || number) throw this.error(`range can't iterate over ${printed([data])}`);
+    if (!isObject(data) || number) throw this.error(`range can't iterate over ${sprint([data])}`);
     return Object.keys(data)
       .sort()
       .map((key) => [rootValue(key), member(data[key])]);
@@ -169,7 +169,7 @@ class Run {
     const names = "names" in first ? first.names : [];
     if (hasArguments && names.length === 0) {
       this.errorNode = first.type === "pipe" ? this.errorNode : first;
-      throw this.error(`can't give argument to non-function ${first.type === "pipe" ? `(${textOf(first)})` : textOf(first)}`);
+      throw this.error(`can't give argument to non-function ${first.type === "pipe" ? `(${formatNode(first)})` : formatNode(first)}`);
     }
     return this.operand(first, dot, variables, hasArguments);
   }
@@ -193,7 +193,7 @@ class Run {
         return this.fieldChain(operand.names, value, hasArguments);
       }
       case "chain": {
-        if (operand.from.type === "nil") throw this.error(`indirection through explicit nil in ${textOf(operand)}`);
+        if (operand.from.type === "nil") throw this.error(`indirection through explicit nil in ${formatNode(operand)}`);
         return this.fieldChain(operand.names, this.operand(operand.from, dot, variables), hasArguments);
       }
     }
@@ -205,15 +205,15 @@ class Run {
 
   private field({ data, isMember }: Value, name: string, hasArguments: boolean): Value {
     if (data === undefined) {
-      if (this.strict) throw this.error(`nil data; no entry for key ${quoted(name)}`);
+      if (this.strict) throw this.error(`nil data; no entry for key ${quote(name)}`);
       return rootValue(undefined);
     }
-    const type = isMember ? "interface {}" : typeOf(data);
+    const type = isMember ? "interface {}" : getGoType(data);
     if (data === null) throw this.error(`nil pointer evaluating ${type}.${name}`);
     if (!isObject(data) || data instanceof GoNumber) throw this.error(`can't evaluate field ${name} in type ${type}`);
     if (hasArguments) throw this.error(`${name} is not a method but has arguments`);
     if (Object.hasOwn(data, name)) return member(data[name]);
-    if (this.strict) throw this.error(`map has no entry for key ${quoted(name)}`);
+    if (this.strict) throw this.error(`map has no entry for key ${quote(name)}`);
     return rootValue(undefined);
   }
 
@@ -228,7 +228,7 @@ class Run {
   ): Value {
     this.errorNode = word;
     const given = operands.map((operand) => ({
-      text: textOf(operand),
+      text: formatNode(operand),
       isConstant: operand.type === "constant",
       isNil: operand.type === "nil",
       read: () => this.operand(operand, dot, variables),
@@ -249,7 +249,7 @@ class Run {
     const lines = before.split("\n");
     const column = new TextEncoder().encode(lines.at(-1)).length;
     return new TemplateError(
-      `template: ${NAME}:${lines.length}:${column}: executing ${quoted(this.current)} at <${textOf(this.errorNode)}>: ${message}`,
+      `template: ${NAME}:${lines.length}:${column}: executing ${quote(this.current)} at <${formatNode(this.errorNode)}>: ${message}`,
     );
   }
 }

@@ -2,8 +2,8 @@
 
 import { isObject } from "@flotilla/api";
 import { fromBase64 } from "@flotilla/base";
-import { printed, printf } from "../go-printf.ts";
-import { GoNumber, isTrue, numberOf, typeOf } from "../go-values.ts";
+import { printf, sprint } from "../go-printf.ts";
+import { GoNumber, getGoType, isTrue, toGoNumber } from "../go-values.ts";
 import type { Value } from "./execute.ts";
 
 /** An argument, which is only evaluated if the function needs it. */
@@ -46,8 +46,8 @@ const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   slice: { parameters: ["value"], more: "value", run: slice },
   len: { parameters: ["value"], run: length },
   call: { parameters: ["value"], more: "value", run: () => undefined },
-  print: { parameters: [], more: "any", run: (...values) => printed(values) },
-  println: { parameters: [], more: "any", run: (...values) => `${values.map((value) => printed([value])).join(" ")}\n` },
+  print: { parameters: [], more: "any", run: (...values) => sprint(values) },
+  println: { parameters: [], more: "any", run: (...values) => `${values.map((value) => sprint([value])).join(" ")}\n` },
   printf: { parameters: ["string"], more: "any", run: printf },
   html: { parameters: [], more: "any", run: (...values) => escapedHtml(textOfAll(values)) },
   js: { parameters: [], more: "any", run: (...values) => escapedJs(textOfAll(values)) },
@@ -76,7 +76,7 @@ export function callFunction(name: string, given: readonly Argument[], last: Val
   if (name === "and" || name === "or") return firstThat(name === "or", given, last);
   const values = given.map((argument, at) => argumentOf(argument, typeAt(at), errors));
   if (last) values.push(converted(last, typeAt(given.length), errors));
-  if (name === "call") throw errors.failed(uncallable(values[0], given[0]?.text ?? printed([values[0]])));
+  if (name === "call") throw errors.failed(uncallable(values[0], given[0]?.text ?? sprint([values[0]])));
   try {
     const data = run(...values);
     return { data, isMember: name === "index" };
@@ -96,7 +96,7 @@ function firstThat(requested: boolean, given: readonly Argument[], last: Value |
 }
 
 const uncallable = (value: unknown, text: string): string =>
-  value === undefined || value === null ? "call of nil" : `non-function ${text} of type ${typeOf(value)}`;
+  value === undefined || value === null ? "call of nil" : `non-function ${text} of type ${getGoType(value)}`;
 
 function argumentOf(argument: Argument, type: Parameter, errors: CallErrors): unknown {
   const value = argument.read();
@@ -109,7 +109,9 @@ function argumentOf(argument: Argument, type: Parameter, errors: CallErrors): un
 function converted({ data }: Value, type: Parameter, errors: CallErrors): unknown {
   if (type === "any") return data ?? null;
   if (type === "value" || typeof data === "string") return data;
-  throw errors.error(data === undefined ? "invalid value; expected string" : `wrong type for value; expected string; got ${typeOf(data)}`);
+  throw errors.error(
+    data === undefined ? "invalid value; expected string" : `wrong type for value; expected string; got ${getGoType(data)}`,
+  );
 }
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -121,7 +123,7 @@ function length(value: unknown): GoNumber {
   if (typeof value === "string") return new GoNumber(bytesOf(value).length, "int");
   if (Array.isArray(value)) return new GoNumber(value.length, "int");
   if (isObject(value) && !(value instanceof GoNumber)) return new GoNumber(Object.keys(value).length, "int");
-  throw new FunctionError(`len of type ${typeOf(value)}`);
+  throw new FunctionError(`len of type ${getGoType(value)}`);
 }
 
 function index(value: unknown, ...keys: unknown[]): unknown {
@@ -139,17 +141,17 @@ function index(value: unknown, ...keys: unknown[]): unknown {
       if (at === from.length) throw new FunctionError("reflect: slice index out of range");
       return from[at];
     }
-    if (!isObject(from) || from instanceof GoNumber) throw new FunctionError(`can't index item of type ${typeOf(from)}`);
+    if (!isObject(from) || from instanceof GoNumber) throw new FunctionError(`can't index item of type ${getGoType(from)}`);
     if (key === undefined || key === null) throw new FunctionError("value is nil; should be of type string");
-    if (typeof key !== "string") throw new FunctionError(`value has type ${typeOf(key)}; should be string`);
+    if (typeof key !== "string") throw new FunctionError(`value has type ${getGoType(key)}; should be string`);
     return Object.hasOwn(from, key) ? from[key] : null;
   }, value);
 }
 
 function positionOf(key: unknown, length: number): number {
-  const number = numberOf(key);
+  const number = toGoNumber(key);
   if (key === undefined || key === null) throw new FunctionError("cannot index slice/array with nil");
-  if (!number || number.type === "float64") throw new FunctionError(`cannot index slice/array with type ${typeOf(key)}`);
+  if (!number || number.type === "float64") throw new FunctionError(`cannot index slice/array with type ${getGoType(key)}`);
   const at = Number(number.value);
   if (at < 0 || at > length) throw new FunctionError(`index out of range: ${at}`);
   return at;
@@ -159,7 +161,7 @@ function slice(value: unknown, ...ends: unknown[]): unknown {
   if (value === undefined || value === null) throw new FunctionError("slice of untyped nil");
   if (ends.length > 3) throw new FunctionError(`too many slice indexes: ${ends.length}`);
   if (typeof value === "string" && ends.length === 3) throw new FunctionError("cannot 3-index slice a string");
-  if (typeof value !== "string" && !Array.isArray(value)) throw new FunctionError(`can't slice item of type ${typeOf(value)}`);
+  if (typeof value !== "string" && !Array.isArray(value)) throw new FunctionError(`can't slice item of type ${getGoType(value)}`);
   const all = typeof value === "string" ? bytesOf(value) : value;
   const [from = 0, to = all.length, limit = Number.POSITIVE_INFINITY] = ends.map((end) => positionOf(end, all.length));
   if (from > to) throw new FunctionError(`invalid slice index: ${from} > ${to}`);
@@ -170,7 +172,7 @@ function slice(value: unknown, ...ends: unknown[]): unknown {
 
 /** "int", "string" and so on for what can be compared, and undefined for everything else. */
 function comparableKind(value: unknown): string | undefined {
-  const type = numberOf(value)?.type;
+  const type = toGoNumber(value)?.type;
   if (type) return type === "int64" ? "int" : type;
   return typeof value === "string" || typeof value === "boolean" ? typeof value : undefined;
 }
@@ -186,24 +188,24 @@ function equal(value: unknown, ...others: unknown[]): boolean {
     const isNullish = (one: unknown) => one === undefined || one === null;
     if (isNullish(value) || isNullish(other)) return isNullish(value) && isNullish(other);
     if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
-      throw new FunctionError(`incompatible types for comparison: ${typeOf(value)} and ${typeOf(other)}`);
+      throw new FunctionError(`incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`);
     if (kind === undefined) {
-      if (typeOf(value) !== typeOf(other))
-        throw new FunctionError(printf("non-comparable types %s: %v, %s: %v", value, typeOf(value), typeOf(other), other));
-      throw new FunctionError(printf("non-comparable type %s: %v", other, typeOf(other)));
+      if (getGoType(value) !== getGoType(other))
+        throw new FunctionError(printf("non-comparable types %s: %v, %s: %v", value, getGoType(value), getGoType(other), other));
+      throw new FunctionError(printf("non-comparable type %s: %v", other, getGoType(other)));
     }
     return plain(value) === plain(other);
   });
 }
 
-const plain = (value: unknown): unknown => numberOf(value)?.value ?? value;
+const plain = (value: unknown): unknown => toGoNumber(value)?.value ?? value;
 
 function less(value: unknown, other: unknown): boolean {
   const kind = comparableKind(value);
   const otherKind = comparableKind(other);
   if (kind === undefined || otherKind === undefined) throw new FunctionError("invalid type for comparison");
   if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
-    throw new FunctionError(`incompatible types for comparison: ${typeOf(value)} and ${typeOf(other)}`);
+    throw new FunctionError(`incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`);
   if (kind === "boolean") throw new FunctionError("invalid type for comparison");
   return (plain(value) as number) < (plain(other) as number);
 }
@@ -213,7 +215,7 @@ function exists(value: unknown, ...path: unknown[]): boolean {
   let found = value;
   for (const key of path) {
     if (typeof found === "string" || Array.isArray(found)) {
-      const at = numberOf(key);
+      const at = toGoNumber(key);
       const items = typeof found === "string" ? bytesOf(found) : found;
       if (!at || at.type === "float64" || Number(at.value) < 0 || Number(at.value) >= items.length) return false;
       found = items[Number(at.value)];
@@ -235,7 +237,7 @@ function decoded(text: string): string {
   return new TextDecoder().decode(fromBase64(clean));
 }
 
-const textOfAll = (values: readonly unknown[]): string => printed(values.map((value) => value ?? "<no value>"));
+const textOfAll = (values: readonly unknown[]): string => sprint(values.map((value) => value ?? "<no value>"));
 
 const HTML: Record<string, string> = { "\0": "\ufffd", '"': "&#34;", "'": "&#39;", "&": "&amp;", "<": "&lt;", ">": "&gt;" };
 const escapedHtml = (text: string): string => text.replace(/[\0"'&<>]/g, (char) => HTML[char] ?? char);

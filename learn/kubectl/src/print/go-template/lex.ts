@@ -1,5 +1,5 @@
 /** Tokenizes a Go template, as Go's text/template/parse does. */
-import { quoted } from "../go-text.ts";
+import { quote } from "../go-text.ts";
 
 export type TokenType =
   | "text"
@@ -144,7 +144,7 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } | 
     if (type === "number") {
       WORD_HERE.lastIndex = end;
       const [next] = WORD_HERE.exec(input) ?? [];
-      return next ? `bad number syntax: ${quoted(text + next)}` : { type, end };
+      return next ? `bad number syntax: ${quote(text + next)}` : { type, end };
     }
     if (type === "identifier" || type === "field" || type === "variable") {
       TERMINATOR.lastIndex = end;

@@ -47,11 +47,11 @@ export type Operand =
 export type ErrorNode = Operand | Command | Extract<Node, { type: "template" }>;
 
 /** Formats a node for error messages. */
-export function textOf(node: ErrorNode): string {
+export function formatNode(node: ErrorNode): string {
   switch (node.type) {
     case "pipe": {
       const variables = node.variables.length === 0 ? "" : `${node.variables.join(", ")} ${node.assigns ? "=" : ":="} `;
-      return variables + node.commands.map(textOf).join(" | ");
+      return variables + node.commands.map(formatNode).join(" | ");
     }
     case "command":
       return node.words.map(inCommand).join(" ");
@@ -70,9 +70,9 @@ export function textOf(node: ErrorNode): string {
     case "chain":
       return inCommand(node.from) + fields(node.names);
     case "template":
-      return `{{template ${JSON.stringify(node.name)}${node.pipe ? ` ${textOf(node.pipe)}` : ""}}}`;
+      return `{{template ${JSON.stringify(node.name)}${node.pipe ? ` ${formatNode(node.pipe)}` : ""}}}`;
   }
 }
 
-const inCommand = (operand: Operand): string => (operand.type === "pipe" ? `(${textOf(operand)})` : textOf(operand));
+const inCommand = (operand: Operand): string => (operand.type === "pipe" ? `(${formatNode(operand)})` : formatNode(operand));
 const fields = (names: readonly string[]): string => names.map((name) => `.${name}`).join("");

@@ -1,5 +1,5 @@
 import { CommandError } from "../../errors.ts";
-import { quoted, unquoted } from "../go-text.ts";
+import { quote, unquote } from "../go-text.ts";
 import { GoNumber } from "../go-values.ts";
 import { isFunction } from "./functions.ts";
 import { lex, type Token, type TokenType } from "./lex.ts";
@@ -69,7 +69,7 @@ class Parser {
     if (end !== "end") throw this.error(`unexpected {{${end}}} in ${context}`);
     const isEmpty = (list: readonly Node[]) => list.every((node) => node.type === "text" && node.text.trim() === "");
     const before = this.defined.get(name);
-    if (before && !isEmpty(before) && !isEmpty(nodes)) throw this.error(`template: multiple definition of template ${quoted(name)}`);
+    if (before && !isEmpty(before) && !isEmpty(nodes)) throw this.error(`template: multiple definition of template ${quote(name)}`);
     if (!before || isEmpty(before)) this.defined.set(name, nodes);
   }
 
@@ -235,7 +235,7 @@ class Parser {
     const names: string[] = [];
     while (this.peek().type === "field") names.push(this.take().text.slice(1));
     if (LITERALS.includes(term.type))
-      throw this.error(`unexpected . after term ${quoted("text" in term ? term.text : term.type === "dot" ? "." : "nil")}`);
+      throw this.error(`unexpected . after term ${quote("text" in term ? term.text : term.type === "dot" ? "." : "nil")}`);
     if (term.type === "field" || term.type === "variable") return { ...term, at, names: [...term.names, ...names] };
     return { type: "chain", at, from: term, names };
   }
@@ -245,14 +245,14 @@ class Parser {
     const { type, text, at } = token;
     switch (type) {
       case "identifier":
-        if (!isFunction(text)) throw this.error(`function ${quoted(text)} not defined`);
+        if (!isFunction(text)) throw this.error(`function ${quote(text)} not defined`);
         return { type: "function", at, name: text };
       case "dot":
         return { type, at };
       case "field":
         return { type, at, names: [text.slice(1)] };
       case "variable":
-        if (!this.variables.includes(text)) throw this.error(`undefined variable ${quoted(text)}`);
+        if (!this.variables.includes(text)) throw this.error(`undefined variable ${quote(text)}`);
         return { type, at, name: text, names: [] };
       case "bool":
         return { type: "constant", at, text, value: text === "true" };
@@ -269,21 +269,21 @@ class Parser {
   }
 
   private unquote(text: string): string {
-    const value = unquoted(text);
+    const value = unquote(text);
     if (value === undefined) throw this.error("invalid syntax");
     return value;
   }
 
   private number(text: string): GoNumber {
     if (text.startsWith("'")) {
-      const value = unquoted(text);
+      const value = unquote(text);
       const code = value?.codePointAt(0);
       if (code === undefined || value !== String.fromCodePoint(code)) throw this.error(`malformed character constant: ${text}`);
       return new GoNumber(code, "int");
     }
     const value = Number(text.replaceAll("_", "").replace(/^([-+]?)0(\d+)$/, "$10o$2"));
     const signed = /^[-+]0[xob]/i.test(text) ? Number(text.slice(1)) * (text[0] === "-" ? -1 : 1) : value;
-    if (Number.isNaN(signed) || !/\d/.test(text)) throw this.error(`illegal number syntax: ${quoted(text)}`);
+    if (Number.isNaN(signed) || !/\d/.test(text)) throw this.error(`illegal number syntax: ${quote(text)}`);
     return new GoNumber(signed, /^[-+]?0x/i.test(text) || !/[.eE]/.test(text) ? "int" : "float64");
   }
 
@@ -342,5 +342,5 @@ function tokenText({ type, text }: Token): string {
   if (type === "end") return "EOF";
   if (type === "keyword") return `<${text}>`;
   const chars = [...text];
-  return chars.length > 10 ? `${quoted(chars.slice(0, 10).join(""))}...` : quoted(text);
+  return chars.length > 10 ? `${quote(chars.slice(0, 10).join(""))}...` : quote(text);
 }

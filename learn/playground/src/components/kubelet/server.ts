@@ -32,7 +32,7 @@ export function kubeletServer(
   const logs = containerLogsHandler(components, components.workerDeps.host.files.streamLog);
   const routes: Route[] = [
     { methods: GET, path: "/containerLogs/:namespace/:pod/:container", handler: logs },
-    { methods: GET, path: "/stats/summary", handler: async (_, response) => respondJson(response, summaryOf(runtime)) },
+    { methods: GET, path: "/stats/summary", handler: async (_, response) => respondJson(response, buildStatsSummary(runtime)) },
     { methods: GET, path: "/healthz", handler: async (_, response) => respond(response, TEXT, "ok") },
   ];
   const read = (url: string, routes: readonly Route[]) => {
@@ -79,7 +79,7 @@ const SYSTEM = { cores: 0.05, memoryBytes: 300 << 20 };
 const NANO = 1e9;
 
 /** The kubelet's /stats/summary. */
-export function summaryOf(runtime: SimulatedRuntime) {
+export function buildStatsSummary(runtime: SimulatedRuntime) {
   const usage = (cores: number, memoryBytes: number) => ({
     cpu: { usageNanoCores: Math.max(1, Math.round(cores * NANO)) },
     memory: { workingSetBytes: memoryBytes },

@@ -4,7 +4,7 @@ import { runEtcdctl } from "@flotilla/cli/etcdctl/program.ts";
 import { httpApi } from "@flotilla/etcd/http";
 import { SimMember } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";
-import { Directory, File, type Process, shellOf } from "@flotilla/shell";
+import { createShell, Directory, File, type Process } from "@flotilla/shell";
 import type { HttpRequest, HttpResponse } from "../../network/pod-network.ts";
 import { FakeRequest, FakeResponse } from "../../virtual/http.ts";
 import type { ContainerProgram, Image } from "../image.ts";
@@ -94,7 +94,7 @@ export function etcdctl(process: Process, dial: Dial, args = process.args): Prom
     print: (text) => output.write(text.toString()),
     printErr: (text) => errors.write(text),
     input: async () => Buffer.from(await input.all()),
-    run: (argv, env) => shellOf(process, "sh").runProgram(argv, { input, output, errors }, new Map(Object.entries(env))),
+    run: (argv, env) => createShell(process, "sh").runProgram(argv, { input, output, errors }, new Map(Object.entries(env))),
     async save(file, chunks) {
       let text = "";
       for await (const chunk of chunks) text += chunk.toString("latin1");

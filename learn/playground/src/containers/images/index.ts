@@ -32,7 +32,7 @@ export const IMAGES: readonly Image[] = [
 ];
 
 /** Returns the image with a name such as "nginx:1.29", or undefined if it can't be pulled. */
-export function imageOf(name: string, images: readonly Image[] = IMAGES): Image | undefined {
+export function findImage(name: string, images: readonly Image[] = IMAGES): Image | undefined {
   const reference = parseImageReference(name);
   if (!reference) return undefined;
   return images.find(({ names, tags }) => names.includes(familiarName(reference)) && tags.test(reference.tag ?? "latest"));

@@ -1,4 +1,4 @@
-import { File, globOf } from "@flotilla/shell";
+import { compileGlob, File } from "@flotilla/shell";
 import { NetworkError } from "../../network/pod-network.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { timeParts, untilStopped } from "./servers.ts";
@@ -44,7 +44,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   DECR: (data, key) => add(data, key, "-1"),
   INCRBY: (data, key, by = "") => add(data, key, by),
   KEYS: (data, pattern) => {
-    const glob = globOf(pattern);
+    const glob = compileGlob(pattern);
     return [...data.keys()].filter((key) => glob.test(key));
   },
   DBSIZE: (data) => data.size,

@@ -1,5 +1,5 @@
 import { beforeFirst } from "@flotilla/base";
-import { Directory, File, Input, optionsOf, type Process, UsageError } from "@flotilla/shell";
+import { Directory, File, Input, type Process, parseOptions, UsageError } from "@flotilla/shell";
 import type { HttpRequest, HttpResponse } from "../../network/pod-network.ts";
 import type { ContainerProgram } from "../image.ts";
 
@@ -12,7 +12,7 @@ const NOT_FOUND: HttpResponse = {
 export const httpd: ContainerProgram = {
   names: ["httpd"],
   run(process, api) {
-    const { given: flags } = optionsOf(process, "fvp:h:c:");
+    const { given: flags } = parseOptions(process, "fvp:h:c:");
     const { files } = process.system;
     const root = process.path(flags.get("h") ?? ".");
     const port = Number((flags.get("p") ?? "80").split(":").at(-1));

@@ -1,5 +1,5 @@
 import { sleep } from "@flotilla/base";
-import { optionsOf, UsageError } from "@flotilla/shell";
+import { parseOptions, UsageError } from "@flotilla/shell";
 import type { ContainerProgram } from "../image.ts";
 
 const MIN_INTERVAL_SECONDS = 0.01;
@@ -11,7 +11,7 @@ const LINGER_SECONDS = 10;
 export const ping: ContainerProgram = {
   names: ["ping"],
   async run(process, api) {
-    const { given, rest } = optionsOf(process, "4nqc:i:W:w:");
+    const { given, rest } = parseOptions(process, "4nqc:i:W:w:");
     const numberOf = (letter: string, fallback: number) => {
       const text = given.get(letter);
       if (text !== undefined && !(Number(text) > 0 && Number(text) <= MAX_SECONDS)) throw new UsageError(`invalid number '${text}'`);

@@ -1,5 +1,5 @@
 import { beforeFirst, raceAbort, withTimeout } from "@flotilla/base";
-import { optionsOf, type Process, UsageError } from "@flotilla/shell";
+import { type Process, parseOptions, UsageError } from "@flotilla/shell";
 import { NAME_SERVER } from "../../network/names.ts";
 import { type HttpResponse, NetworkError } from "../../network/pod-network.ts";
 import type { ContainerApi, ContainerProgram } from "../image.ts";
@@ -28,7 +28,7 @@ interface Target {
 }
 
 /** Parses a URL, whose scheme is optional. @throws UsageError */
-export function targetOf(text: string): Target {
+export function parseTarget(text: string): Target {
   const [, scheme = "http", host, port, path = "/"] = /^(?:(\w+):\/\/)?(\[[\da-f:]+\]|[^/:?]+)(?::(\d+))?([/?].*)?$/.exec(text) ?? [];
   if (host === undefined) throw new UsageError(`bad address '${text}'`);
   return { host, port: Number(port ?? (scheme === "https" ? 443 : 80)), path: path.startsWith("/") ? path : `/${path}` };
@@ -64,9 +64,9 @@ export const wget: ContainerProgram = {
         .replace(/^--post-data=/, "-p")
         .replace(/^--header(=|$)/, "-H"),
     );
-    const { given: flags, all, rest } = optionsOf({ args }, "qO:T:sp:SH:");
+    const { given: flags, all, rest } = parseOptions({ args }, "qO:T:sp:SH:");
     if (rest[0] === undefined) throw new UsageError("usage: wget [-qS] [-O FILE] [-T SECONDS] URL");
-    const { host, port, path } = targetOf(rest[0]);
+    const { host, port, path } = parseTarget(rest[0]);
     const log = (text: string) => flags.has("q") || process.errors.write(text);
     const fail = (text: string) => {
       process.errors.write(`wget: ${text}\n`);
@@ -128,9 +128,9 @@ export const curl: ContainerProgram = {
   names: ["curl"],
   async run(process, api) {
     const args = process.args.map((arg) => (arg.startsWith("--") ? (CURL_LONG[arg] ?? arg) : arg));
-    const { given: flags, all, rest } = optionsOf({ args }, "sSfLiIkm:X:d:H:o:w:v");
+    const { given: flags, all, rest } = parseOptions({ args }, "sSfLiIkm:X:d:H:o:w:v");
     if (rest[0] === undefined) throw new UsageError("no URL specified");
-    const { host, port, path } = targetOf(rest[0]);
+    const { host, port, path } = parseTarget(rest[0]);
     const fail = (code: number, text: string) => {
       if (!flags.has("s") || flags.has("S")) process.errors.write(`curl: (${code}) ${text}\n`);
       return code;
@@ -201,7 +201,7 @@ export const nslookup: ContainerProgram = {
 export const nc: ContainerProgram = {
   names: ["nc"],
   async run(process, api: ContainerApi) {
-    const { given: flags, rest } = optionsOf(process, "zvw:");
+    const { given: flags, rest } = parseOptions(process, "zvw:");
     const [host = "", port = ""] = rest;
     if (!flags.has("z")) throw new UsageError("only nc -z HOST PORT is possible here");
     try {

@@ -2,10 +2,10 @@ import { type ControlBackend, leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key } from "@flotilla/recording";
 import { ClusterConfig, type StatusReply } from "@flotilla/rpc/control";
-import { shortcutsOf } from "../../components/failover.ts";
+import { getShortcuts } from "../../components/failover.ts";
 import { act, needsRealCluster } from "../../nodes/actions.ts";
-import { logNameOf } from "../../nodes/component.ts";
-import { componentsOf, etcdLeader, findTarget, type Status, statusOf } from "../../nodes/targets.ts";
+import { getLogName } from "../../nodes/component.ts";
+import { etcdLeader, findTarget, getComponentStatus, listComponents, type Status } from "../../nodes/targets.ts";
 import type { Playground } from "../playground.ts";
 import { urlOfService } from "./service-url.ts";
 
@@ -47,7 +47,7 @@ export function controlBackend(playground: Playground): ControlBackend {
       if (previous) throw new UsageError("here a component's log has all earlier runs; omit --previous");
       const target = findTarget(cluster, live, text);
       if (target.kind !== "components") throw new UsageError(`specify a component, such as kubelet@${text}`);
-      const lines = target.components.flatMap((component) => simulator.linesOf(logNameOf(component)));
+      const lines = target.components.flatMap((component) => simulator.linesOf(getLogName(component)));
       const tail = tailLines < 0 ? lines : lines.slice(Math.max(0, lines.length - tailLines));
       yield Buffer.from(tail.map((line) => `${line.text}\n`).join(""));
     },
@@ -76,10 +76,10 @@ async function statusOfCluster(playground: Playground): Promise<StatusReply> {
     state: "running",
     server: `https://${spec.name}:${spec.apiPort}`,
     nodes: cluster.nodes.map(({ facts, state }) => ({ ...facts, state, runtime: "simulated" })),
-    components: componentsOf(cluster)
-      .map(statusOf)
+    components: listComponents(cluster)
+      .map(getComponentStatus)
       .map((status) => ({ ...status, leader: isLeader(status) })),
-    failoverShortcuts: shortcutsOf(spec.failover),
+    failoverShortcuts: getShortcuts(spec.failover),
     warnings: [],
   };
 }

@@ -9,7 +9,7 @@ const URL = "http://flotillad";
 const channels = new WeakMap<Playground, Channel>();
 
 /** Returns a channel to the control server that replaces flotillad in this cluster. */
-export function controlOf(playground: Playground): Channel {
+export function connectControl(playground: Playground): Channel {
   const known = channels.get(playground);
   if (known) return known;
   const { simulator, cluster } = playground;

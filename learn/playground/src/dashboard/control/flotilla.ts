@@ -4,8 +4,8 @@ import {
   actCommands,
   drillCommands,
   faultCommands,
-  languageOf,
   powerCommands,
+  resolveLanguage,
   runCommands,
   serviceCommand,
   statusCommands,
@@ -20,7 +20,7 @@ import { etcdctl } from "../../containers/images/etcd.ts";
 import { needsRealCluster } from "../../nodes/actions.ts";
 import type { Playground } from "../playground.ts";
 import { nodeContainer } from "./node-shell.ts";
-import { explainDeps, sessionOf } from "./session.ts";
+import { createSession, explainDeps } from "./session.ts";
 
 /** Commands that need real nodes, files or external binaries. */
 const UNSUPPORTED_COMMANDS = ["up", "down", "image", "open", "kubeconfig", "timeline", "lab"];
@@ -48,7 +48,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
       selected: { cluster: "flotilla" },
       rewriteHints: (text: string) => text,
       withCluster: <T>({ output }: CommonOptions, work: (session: CommandSession) => Promise<T>) =>
-        work(sessionOf(playground, output === "json" ? "json" : "text")).catch((error: unknown) => {
+        work(createSession(playground, output === "json" ? "json" : "text")).catch((error: unknown) => {
           if (!isProgrammingError(error)) throw error;
           process.system.reportBug(error);
           throw new Error(INTERNAL_ERROR, { cause: error });
@@ -68,7 +68,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
         if (!playground.drills) throw new UsageError("a saved file has no drills; open the playground itself");
         const { print, printErr } = context;
         const terminal = { json: options["output"] === "json", colors: false, program: "flotilla", print, printErr };
-        const language = languageOf(options["language"], playground.language);
+        const language = resolveLanguage(options["language"], playground.language);
         code = await playground.drills.run(command, language, options["student"], terminal);
       });
       faultCommands(program.command("chaos").summary("Inject a fault for a limited time"), context);

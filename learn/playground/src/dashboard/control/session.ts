@@ -1,15 +1,15 @@
 import { Control } from "@flotilla/cli/control.ts";
 import type { CommandSession } from "@flotilla/cli/portable-commands.ts";
 import type { ExplainDeps } from "@flotilla/cli/why/index.ts";
-import { namespaceOf } from "../../terminal/kubeconfig.ts";
+import { getNamespace } from "../../terminal/kubeconfig.ts";
 import type { Playground } from "../playground.ts";
-import { controlOf } from "./connect.ts";
+import { connectControl } from "./connect.ts";
 
 /** The session that `flotilla` commands run with. */
-export const sessionOf = (playground: Playground, output: "text" | "json" = "text"): CommandSession => ({
+export const createSession = (playground: Playground, output: "text" | "json" = "text"): CommandSession => ({
   settings: { name: "flotilla", output, stateDir: "" },
-  control: new Control(controlOf(playground)),
-  resolveNamespace: async (namespace) => namespace ?? (namespaceOf(playground.home) || "default"),
+  control: new Control(connectControl(playground)),
+  resolveNamespace: async (namespace) => namespace ?? (getNamespace(playground.home) || "default"),
 });
 
 /** The dependencies of `flotilla why`. */

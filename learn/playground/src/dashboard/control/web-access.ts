@@ -3,7 +3,7 @@ import { raceTimeout } from "@flotilla/base";
 import type { PreviewPage } from "@flotilla/recording";
 import { type Program, UsageError } from "@flotilla/shell";
 import { ping } from "../../containers/programs/ping.ts";
-import { curl, targetOf, wget } from "../../containers/programs/web-clients.ts";
+import { curl, parseTarget, wget } from "../../containers/programs/web-clients.ts";
 import { NetworkError, OUTSIDE } from "../../network/pod-network.ts";
 import type { Playground } from "../playground.ts";
 import { shellContainer } from "./node-shell.ts";
@@ -21,7 +21,7 @@ export function webPrograms(playground: Playground): Program[] {
 /** Loads a page for the preview window. */
 export async function loadPage(playground: Playground, url: string): Promise<PreviewPage> {
   try {
-    const { host, port, path } = targetOf(url);
+    const { host, port, path } = parseTarget(url);
     const pending = networkOf(playground).http(host, port, { path, headers: { host, "user-agent": "Mozilla/5.0", accept: "*/*" } });
     const response = await raceTimeout(playground.clock, PAGE_TIMEOUT_MS, pending);
     if (!response) return { problem: "Connection timed out" };

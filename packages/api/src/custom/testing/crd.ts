@@ -9,7 +9,7 @@ export const deps = { rules: () => undefined, converter: () => async (objects: r
 export const texts = (errors: FieldErrors): string[] => errors.list.map(({ field, message }) => `${field}: ${message}`);
 
 /** Returns the CustomResourceDefinition things.example.com, whose only version has this schema. */
-export const crdOf = (openAPIV3Schema: JsonSchema): CustomResourceDefinition =>
+export const createCrd = (openAPIV3Schema: JsonSchema): CustomResourceDefinition =>
   ({
     metadata: { name: "things.example.com" },
     spec: {

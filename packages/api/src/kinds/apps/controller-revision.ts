@@ -1,6 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
-import { controllerOf } from "../../meta/owners.ts";
-import { groupOf } from "../../resource-type.ts";
+import { getControllerRef } from "../../meta/owners.ts";
+import { getApiGroup } from "../../resource-type.ts";
 import { isObject } from "../../schema/conform.ts";
 import { immutable, nonNegative } from "../../validation/common.ts";
 import { NONE } from "../cells.ts";
@@ -20,9 +20,9 @@ export const controllerRevisions = defineResource(ControllerRevisions, {
 
 /** Shows the controller that owns the revision, such as "daemonset.apps/logger". */
 function controller(revision: ControllerRevision): string {
-  const owner = controllerOf(revision);
+  const owner = getControllerRef(revision);
   if (!owner) return NONE;
   const { apiVersion = "", kind = "", name } = owner;
-  const group = groupOf(apiVersion);
+  const group = getApiGroup(apiVersion);
   return `${kind.toLowerCase()}${group ? `.${group.toLowerCase()}` : ""}/${name}`;
 }

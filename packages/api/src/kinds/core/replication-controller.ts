@@ -11,7 +11,7 @@ import { containerImages, containerNames, countColumn } from "./workload/columns
 import { keepTemplateLabels } from "./workload/labels.ts";
 import { podNameWarnings } from "./workload/name-warnings.ts";
 import { replicasScale } from "./workload/scale.ts";
-import { validateReplicaStatus, validateTemplateOf, withCounts } from "./workload/validation.ts";
+import { validateReplicaStatus, validateWorkloadTemplate, withCounts } from "./workload/validation.ts";
 
 const COUNTS = ["replicas"];
 
@@ -86,5 +86,5 @@ function validate({ spec }: ReplicationController, errors: FieldErrors): void {
       "`selector` does not match template `labels`",
     );
   }
-  validateTemplateOf("ReplicationController", spec, errors);
+  validateWorkloadTemplate("ReplicationController", spec, errors);
 }

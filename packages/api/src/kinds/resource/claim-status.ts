@@ -24,14 +24,15 @@ const MAX_HARDWARE_ADDRESS_BYTES = 128;
 const MAX_ADDRESSES = 16;
 const SOURCES = ["FromClaim", "FromClass"];
 
-export const keyOf = ({ driver, pool, device, shareID }: DeviceKey): string =>
+export const formatDeviceKey = ({ driver, pool, device, shareID }: DeviceKey): string =>
   `${driver}/${pool}/${device}${shareID === undefined ? "" : `/${shareID}`}`;
 
 /** Returns a key in the form in which upstream's errors show it. */
 const shownKey = ({ driver, pool, device, shareID = "" }: DeviceKey) => ({ Driver: driver, Pool: pool, Device: device, ShareID: shareID });
 
 /** Returns the keys of the devices that were allocated to the claim. */
-export const allocated = ({ status }: ResourceClaim): Set<string> => new Set((status?.allocation?.devices?.results ?? []).map(keyOf));
+export const getAllocatedDevices = ({ status }: ResourceClaim): Set<string> =>
+  new Set((status?.allocation?.devices?.results ?? []).map(formatDeviceKey));
 
 export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors: FieldErrors): void {
   const { spec, status = {} } = claim;
@@ -40,14 +41,14 @@ export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors:
     for (const name of ["resource", "name", "uid"] as const) if (!one[name]) errors.required(`${at}.${name}`);
   };
   validateList(reservedFor, "status.reservedFor", MAX_CONSUMERS, errors, consumer, ({ uid }) => uid);
-  const allocatedDevices = allocated(claim);
+  const allocatedDevices = getAllocatedDevices(claim);
   validateList(
     devices,
     "status.devices",
     Infinity,
     errors,
     (one, at) => validateDeviceStatus(one, allocatedDevices, at, errors),
-    keyOf,
+    formatDeviceKey,
     shownKey,
   );
   validateConsumers(claim, old, errors);
@@ -61,7 +62,7 @@ function validateDeviceStatus(one: DeviceStatus, allocatedDevices: ReadonlySet<s
   poolName(one.pool, `${at}.pool`, errors);
   dnsLabel(one.device, `${at}.device`, errors);
   if (one.shareID !== undefined) validateShareId(one.shareID, `${at}.shareID`, errors);
-  if (!allocatedDevices.has(keyOf(one))) errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
+  if (!allocatedDevices.has(formatDeviceKey(one))) errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
   const { conditions = [], data, networkData } = one;
   if (conditions.length > MAX_CONDITIONS) errors.tooMany(`${at}.conditions`, conditions.length, MAX_CONDITIONS);
   validateConditions(conditions, `${at}.conditions`, errors);
@@ -84,7 +85,7 @@ function validateConsumers({ metadata, status = {} }: ResourceClaim, old: Resour
   const { allocation, reservedFor = [] } = status;
   if (reservedFor.length === 0) return;
   const isNew = (one: object) => !old.status?.reservedFor?.some((before) => jsonEqual(before, one));
-  if (!allocation) errors.forbidden("status.reservedFor", "may not be specified when `allocated` is not set");
+  if (!allocation) errors.forbidden("status.reservedFor", "may not be specified when `getAllocatedDevices` is not set");
   else if (metadata.deletionTimestamp && reservedFor.some(isNew)) {
     const problem = "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set";
     errors.forbidden("status.reservedFor", problem);

@@ -1,6 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
 import { immutableStruct } from "../../validation/common.ts";
-import { allocated, keyOf, validateStatus } from "./claim-status.ts";
+import { formatDeviceKey, getAllocatedDevices, validateStatus } from "./claim-status.ts";
 import { defaultRequests, validateDeviceClaim } from "./devices.ts";
 import { defaultTolerations } from "./taints.ts";
 import { type ResourceClaim, ResourceClaims } from "./types.ts";
@@ -33,8 +33,8 @@ function state({ metadata, status }: ResourceClaim): string {
 function dropReleased(claim: ResourceClaim, old: ResourceClaim): void {
   const { status } = claim;
   if (!status?.devices) return;
-  const now = allocated(claim);
-  const before = allocated(old);
-  status.devices = status.devices.filter((device) => now.has(keyOf(device)) || !before.has(keyOf(device)));
+  const now = getAllocatedDevices(claim);
+  const before = getAllocatedDevices(old);
+  status.devices = status.devices.filter((device) => now.has(formatDeviceKey(device)) || !before.has(formatDeviceKey(device)));
   if (status.devices.length === 0) delete status.devices;
 }

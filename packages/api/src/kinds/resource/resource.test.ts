@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cloneJson } from "../../json-equal.ts";
 import { beforeCreate, beforeUpdate } from "../../lifecycle.ts";
-import { causesOf, context, createCauses, defOf, make, rejects, type Tree } from "../testing/causes.ts";
+import { collectCauses, context, createCauses, getDefinition, make, rejects, type Tree } from "../testing/causes.ts";
 
 const slice = (device: Tree, more: Tree = {}): Tree => ({
   spec: {
@@ -105,7 +105,7 @@ rejects("DeviceClass", [
 
 test("a taint gets the time at which it was added, and a toleration the operator Equal", () => {
   const object: any = make("ResourceSlice", slice({ taints: [{ key: "broken", effect: "NoExecute" }] }));
-  beforeCreate(defOf("ResourceSlice"), object, { ...context, nowMs: Date.UTC(2026, 0, 1) });
+  beforeCreate(getDefinition("ResourceSlice"), object, { ...context, nowMs: Date.UTC(2026, 0, 1) });
   assert.equal(object.spec.devices[0].taints[0].timeAdded, "2026-01-01T00:00:00Z");
   const tolerating = claim({ tolerations: [{ key: "broken", value: "x" }] });
   assert.deepEqual(createCauses("ResourceClaim", tolerating), []);
@@ -117,7 +117,7 @@ test("a device's status is dropped when the device is deallocated", () => {
   const gpu = { driver: "gpu.example.com", pool: "p", device: "d0" };
   const status = { allocation: { devices: { results: [{ request: "gpu", ...gpu }] } }, devices: [gpu] };
   const old: any = { ...make("ResourceClaim", claim({})), status };
-  const write = (object: any) => causesOf(() => beforeUpdate(defOf("ResourceClaim"), "status", object, old, context));
+  const write = (object: any) => collectCauses(() => beforeUpdate(getDefinition("ResourceClaim"), "status", object, old, context));
   const released = { ...cloneJson(old), status: { devices: [gpu] } };
   assert.deepEqual([write(released), released.status], [[], {}]);
   const foreign = { ...cloneJson(old), status: { ...status, devices: [gpu, { ...gpu, device: "d1" }] } };

@@ -13,11 +13,11 @@ export type Tree = Record<string, unknown>;
 const definitions = builtinDefinitions();
 export const context: WriteContext = { nowMs: 0, newUid: () => "uid-1", randomSuffix: () => "xxxxx", namespace: "default" };
 
-export const defOf = (kind: string): ResourceDefinition => definitions.all().findLast((def) => def.kind === kind)!;
+export const getDefinition = (kind: string): ResourceDefinition => definitions.all().findLast((def) => def.kind === kind)!;
 
 /** Returns `body` as an object with metadata and defaults. `body.name` becomes the object's name. */
 export function make(kind: string, body: Tree): KubeObject {
-  const def = defOf(kind);
+  const def = getDefinition(kind);
   const { name, metadata, ...rest } = cloneJson(body) as { name?: string; metadata?: Tree };
   const object = {
     ...rest,
@@ -28,7 +28,7 @@ export function make(kind: string, body: Tree): KubeObject {
 }
 
 /** Returns the causes of an Invalid error as "field: message", or an empty list if there is no error. */
-export function causesOf(act: () => unknown): string[] {
+export function collectCauses(act: () => unknown): string[] {
   try {
     act();
   } catch (error) {
@@ -38,7 +38,8 @@ export function causesOf(act: () => unknown): string[] {
   return [];
 }
 
-export const createCauses = (kind: string, body: Tree): string[] => causesOf(() => beforeCreate(defOf(kind), make(kind, body), context));
+export const createCauses = (kind: string, body: Tree): string[] =>
+  collectCauses(() => beforeCreate(getDefinition(kind), make(kind, body), context));
 
 /** Adds one test per object: creating it must fail with exactly these causes ("field: message"). */
 export function rejects(kind: string, rows: readonly (readonly [body: Tree, causes: string[]])[]): void {
@@ -47,11 +48,11 @@ export function rejects(kind: string, rows: readonly (readonly [body: Tree, caus
 
 /** Updates an object with `change`. Returns the object, and the causes if validation rejects the update. */
 export function update(kind: string, body: Tree, change: (object: any) => void, subresource?: string): { object: any; causes: string[] } {
-  const def = defOf(kind);
+  const def = getDefinition(kind);
   const old = make(kind, body);
   beforeCreate(def, old, context);
   const object = cloneJson(old);
   change(object);
   applyDefaults(def, object);
-  return { object, causes: causesOf(() => beforeUpdate(def, subresource, object, old, context)) };
+  return { object, causes: collectCauses(() => beforeUpdate(def, subresource, object, old, context)) };
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions } from "../../definitions.ts";
-import { findStruct, structOf } from "../../schema/schema.ts";
+import { findStruct, getStruct } from "../../schema/schema.ts";
 import { describeType } from "./index.ts";
 
 test("every type and field that explain can show has a description", () => {
@@ -11,7 +11,7 @@ test("every type and field that explain can show has a description", () => {
     if (seen.has(full)) return;
     seen.add(full);
     if (!describeType(full)) undocumented.push(full);
-    for (const field of structOf(full).fields.values()) {
+    for (const field of getStruct(full).fields.values()) {
       if (!describeType(full, field.json)) undocumented.push(`${full}.${field.json}`);
       if (field.ref !== undefined) visit(field.ref);
     }

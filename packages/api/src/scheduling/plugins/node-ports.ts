@@ -1,16 +1,16 @@
-import { type HostPort, hostPortsOf } from "../node-info.ts";
+import { type HostPort, listHostPorts } from "../node-info.ts";
 import { type Plugin, reject } from "../plugin.ts";
 
 export const nodePorts: Plugin = {
   name: "NodePorts",
   retryOn: ["node-added", "pod-removed"],
   begin({ pod }) {
-    const requested = hostPortsOf(pod);
+    const requested = listHostPorts(pod);
     if (requested.length === 0) return {};
     return {
       filter(node) {
         for (const placed of node.pods.values()) {
-          if (hostPortsOf(placed.pod).some((used) => requested.some((w) => conflict(used, w)))) {
+          if (listHostPorts(placed.pod).some((used) => requested.some((w) => conflict(used, w)))) {
             return reject("node(s) didn't have free ports for the requested pod ports");
           }
         }

@@ -1,6 +1,6 @@
 import { getOrInsert } from "@flotilla/base";
-import { type Pod, storageClassOf } from "../../index.ts";
-import { claimNamesOf } from "../claims.ts";
+import { getStorageClass, type Pod } from "../../index.ts";
+import { listClaimNames } from "../claims.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Plugin, reject } from "../plugin.ts";
 import type { VolumeCatalog } from "../volume-catalog.ts";
@@ -57,12 +57,12 @@ function volumesByDriver(pods: readonly Pod[], catalog: VolumeCatalog): Map<stri
   const add = (driver: string, volume: string) => found.set(driver, (found.get(driver) ?? new Set()).add(volume));
   for (const pod of pods) {
     const namespace = pod.metadata.namespace!;
-    for (const { name } of claimNamesOf(pod)) {
+    for (const { name } of listClaimNames(pod)) {
       const claim = catalog.claim(namespace, name);
       const volume = catalog.volume(claim?.spec?.volumeName ?? "");
       if (volume?.spec?.csi) add(volume.spec.csi.driver, volume.spec.csi.volumeHandle);
       else if (claim && !volume) {
-        const provisioner = catalog.storageClass(storageClassOf(claim) ?? "")?.provisioner;
+        const provisioner = catalog.storageClass(getStorageClass(claim) ?? "")?.provisioner;
         if (provisioner) add(provisioner, `${namespace}/${name}`);
       }
     }

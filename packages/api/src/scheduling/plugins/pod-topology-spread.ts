@@ -1,6 +1,6 @@
 import {
-  controllerOf,
   findUntoleratedTaint,
+  getControllerRef,
   isPodTerminating,
   type LabelMatcher,
   type LabelSelector,
@@ -127,7 +127,7 @@ function defaultMatcher(pod: Pod, listers: Cycle["listers"]): LabelMatcher | und
 
 function ownerSelector(pod: Pod, listers: Cycle["listers"]): LabelSelector | undefined {
   const namespace = pod.metadata.namespace!;
-  const owner = controllerOf(pod);
+  const owner = getControllerRef(pod);
   switch (owner?.kind) {
     case "ReplicaSet":
       return listers.replicaSet(namespace, owner.name)?.spec?.selector;

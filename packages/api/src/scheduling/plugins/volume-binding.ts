@@ -1,16 +1,16 @@
 import {
   compareQuantity,
   findVolumeFor,
+  getStorageClass,
   isReachableFrom,
   matchesNodeSelectorTerm,
   NO_PROVISIONER,
   type PersistentVolumeClaim,
   parseQuantity,
   type StorageClass,
-  storageClassOf,
   storageRequest,
 } from "../../index.ts";
-import { claimsOf } from "../claims.ts";
+import { findClaims } from "../claims.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Plugin, type Rejection, reject } from "../plugin.ts";
 import type { VolumeCatalog, VolumeChoice } from "../volume-catalog.ts";
@@ -26,7 +26,7 @@ export const volumeBinding: Plugin = {
   name: "VolumeBinding",
   retryOn: ["node-added", "node-changed", "volumes-changed"],
   begin({ pod, listers: { volumes: catalog } }) {
-    const claims = claimsOf(pod, catalog);
+    const claims = findClaims(pod, catalog);
     if (typeof claims === "string") return { preFilterRejection: claims };
     const { bound, waiting } = claims;
     if (bound.length + waiting.length === 0) return {};
@@ -69,7 +69,7 @@ function choose(claims: readonly PersistentVolumeClaim[], node: NodeInfo, catalo
       choice.bindings.push({ claim, volume });
       continue;
     }
-    const storageClass = catalog.storageClass(storageClassOf(claim) ?? "");
+    const storageClass = catalog.storageClass(getStorageClass(claim) ?? "");
     if (!storageClass || !canProvision(storageClass, node)) return reject(NO_VOLUME, true);
     if (!catalog.hasCapacity(storageClass, storageRequest(claim), node.node))
       return reject("node(s) did not have enough free storage", true);

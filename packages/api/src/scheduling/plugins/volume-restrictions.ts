@@ -1,5 +1,5 @@
-import { claimNamesOf } from "../claims.ts";
-import { conflictsWith, inlineDisksOf } from "../inline-disks.ts";
+import { listClaimNames } from "../claims.ts";
+import { conflictsWith, listInlineDisks } from "../inline-disks.ts";
 import { type Cycle, type Plugin, reject } from "../plugin.ts";
 
 const NO_DISK = "node(s) had no available disk";
@@ -13,7 +13,7 @@ export const volumeRestrictions: Plugin = {
   name: "VolumeRestrictions",
   retryOn: ["node-added", "pod-removed", "volumes-changed"],
   begin(cycle) {
-    const disks = inlineDisksOf(cycle.pod);
+    const disks = listInlineDisks(cycle.pod);
     const inUse = isExclusiveClaimInUse(cycle);
     if (disks.length === 0 && !inUse) return {};
     return {
@@ -27,13 +27,13 @@ export const volumeRestrictions: Plugin = {
 
 function isExclusiveClaimInUse({ pod, snapshot, listers: { volumes: catalog } }: Cycle): boolean {
   const { namespace } = pod.metadata;
-  const exclusive = claimNamesOf(pod)
+  const exclusive = listClaimNames(pod)
     .map(({ name }) => name)
     .filter((name) => catalog.claim(namespace!, name)?.spec?.accessModes?.includes("ReadWriteOncePod"));
   if (exclusive.length === 0) return false;
   return snapshot.nodes.some((node) =>
     [...node.pods.values()].some(
-      ({ pod: other }) => other.metadata.namespace === namespace && claimNamesOf(other).some(({ name }) => exclusive.includes(name)),
+      ({ pod: other }) => other.metadata.namespace === namespace && listClaimNames(other).some(({ name }) => exclusive.includes(name)),
     ),
   );
 }

@@ -1,4 +1,4 @@
-import { claimNamesOf } from "../claims.ts";
+import { listClaimNames } from "../claims.ts";
 import { type Plugin, reject } from "../plugin.ts";
 
 const LABELS = [
@@ -16,7 +16,7 @@ export const volumeZone: Plugin = {
   name: "VolumeZone",
   retryOn: ["node-added", "node-changed", "volumes-changed"],
   begin({ pod, listers: { volumes: catalog } }) {
-    const volumes = claimNamesOf(pod).flatMap(({ name, ephemeral }) => {
+    const volumes = listClaimNames(pod).flatMap(({ name, ephemeral }) => {
       const volumeName = catalog.claim(pod.metadata.namespace!, name)?.spec?.volumeName;
       return volumeName ? [{ volumeName, ephemeral, volume: catalog.volume(volumeName) }] : [];
     });

@@ -1,21 +1,21 @@
-import { addressAt, type IpRange, parseCidr, sizeOf } from "@flotilla/base";
+import { addressAt, countAddresses, type IpRange, parseCidr } from "@flotilla/base";
 
 /** Parses the pod CIDR. @throws Error unless it is a CIDR with at least four addresses */
 export function parseSubnet(text: string): IpRange {
   const range = parseCidr(text);
-  if (!range || sizeOf(range) < 4n) throw new Error(`invalid subnet "${text}"`);
+  if (!range || countAddresses(range) < 4n) throw new Error(`invalid subnet "${text}"`);
   return range;
 }
 
 /** Returns the subnet's first usable address, which bridge plugins use as the gateway. */
-export function gatewayOf(subnet: IpRange): string {
+export function getGateway(subnet: IpRange): string {
   return addressAt(subnet, 1);
 }
 
 /** Yields every allocatable address in round-robin order, starting after `last`. */
 export function* candidates(subnet: IpRange, last: bigint | undefined): Generator<string> {
   const first = 2n;
-  const end = subnet.bits === 32 ? sizeOf(subnet) - 1n : sizeOf(subnet); // excludes the IPv4 broadcast address
+  const end = subnet.bits === 32 ? countAddresses(subnet) - 1n : countAddresses(subnet); // excludes the IPv4 broadcast address
   const after = last === undefined ? first : last - subnet.address + 1n;
   const start = after >= first && after < end ? after : first;
   for (let n = start; n < end; n++) yield addressAt(subnet, n);

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { familyOf, hasLength, type IpFamily } from "@flotilla/base";
+import { getIpFamily, hasLength, type IpFamily } from "@flotilla/base";
 import { type RunOptions, run } from "../../exec.ts";
 import { tool } from "../../tools.ts";
 import type { Attachment, CniResult, PluginConf, PluginRunner } from "../types.ts";
@@ -16,7 +16,7 @@ const KNOWN_IPAM = ["type", "dataDir", "subnet", "ranges", "routes"];
 export function bridgeSupports(conf: PluginConf): boolean {
   const ipam = (conf["ipam"] ?? {}) as { type?: string; subnet?: string; ranges?: { subnet: string }[][]; routes?: { dst: string }[] };
   const sets = ipam.ranges ?? [[{ subnet: ipam.subnet ?? "" }]];
-  const families = sets.map((set) => familyOf(set[0]?.subnet ?? ""));
+  const families = sets.map((set) => getIpFamily(set[0]?.subnet ?? ""));
   const plain = Object.keys(conf).every((key) => KNOWN.includes(key)) && Object.keys(ipam).every((key) => KNOWN_IPAM.includes(key));
   const ranges = sets.every((set) => hasLength(set, 1) && Object.keys(set[0]).every((key) => key === "subnet" || key === "gateway"));
   const routes = (ipam.routes ?? []).every((route) => Object.keys(route).every((key) => key === "dst"));
@@ -65,15 +65,15 @@ async function connect(conf: PluginConf, attachment: Attachment, leases: readonl
       ...leases.map(({ address }) => `addr add ${address} ${optionsOf(address)} dev ${attachment.ifName}`),
       `link set ${attachment.ifName} up`,
       ...leases.flatMap(({ address, gateway }) =>
-        routesOf(conf, familyOf(address)).map((dst) => `route replace ${dst} via ${gateway} dev ${attachment.ifName}`),
+        routesOf(conf, getIpFamily(address)).map((dst) => `route replace ${dst} via ${gateway} dev ${attachment.ifName}`),
       ),
     ],
-    { netns: attachment.netns, ipv6: leases.some(({ address }) => familyOf(address) === "IPv6") },
+    { netns: attachment.netns, ipv6: leases.some(({ address }) => getIpFamily(address) === "IPv6") },
   );
 }
 
 /** IPv4 addresses need a broadcast address. For IPv6, duplicate address detection would delay use by a second. */
-const optionsOf = (address: string): string => (familyOf(address) === "IPv6" ? "nodad" : "broadcast +");
+const optionsOf = (address: string): string => (getIpFamily(address) === "IPv6" ? "nodad" : "broadcast +");
 
 async function setUpBridge(conf: PluginConf, bridge: string, leases: readonly Lease[]): Promise<void> {
   // Pin the bridge's MAC address. Otherwise it takes the lowest one among its ports, which changes as pods come and go and leaves stale
@@ -84,7 +84,7 @@ async function setUpBridge(conf: PluginConf, bridge: string, leases: readonly Le
   const isGateway = conf["isGateway"] || conf["isDefaultGateway"];
   const gateways = isGateway ? leases.map(({ address, gateway }) => `${gateway}/${address.split("/")[1]}`) : [];
   await ip([...gateways.map((address) => `addr replace ${address} ${optionsOf(address)} dev ${bridge}`), `link set ${bridge} up`]);
-  for (const family of new Set(gateways.map(familyOf))) enableForwarding(family);
+  for (const family of new Set(gateways.map(getIpFamily))) enableForwarding(family);
   ready.add(bridge);
 }
 
@@ -107,7 +107,7 @@ const DEFAULT_ROUTE: Record<IpFamily, string> = { IPv4: "0.0.0.0/0", IPv6: "::/0
 
 function routesOf(conf: PluginConf, family: IpFamily): string[] {
   const routes = ((conf["ipam"] as { routes?: { dst: string }[] })?.routes ?? []).map(({ dst }) => dst);
-  const familyRoutes = routes.filter((dst) => familyOf(dst) === family);
+  const familyRoutes = routes.filter((dst) => getIpFamily(dst) === family);
   return conf["isDefaultGateway"] ? [...new Set([...familyRoutes, DEFAULT_ROUTE[family]])] : familyRoutes;
 }
 

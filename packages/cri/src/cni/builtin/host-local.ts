@@ -2,7 +2,7 @@ import { linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { join } from "node:path";
 import { hasErrorCode, parseIp, unlessErrorCode } from "@flotilla/base";
 import type { Attachment, PluginConf } from "../types.ts";
-import { candidates, gatewayOf, parseSubnet } from "./addresses.ts";
+import { candidates, getGateway, parseSubnet } from "./addresses.ts";
 
 const DEFAULT_DIR = "/var/lib/cni/networks";
 
@@ -24,7 +24,7 @@ interface IpamConf {
 }
 
 /** Returns the first range of each set. The built-in plugin is only used for sets with one range. */
-export function rangesOf(conf: PluginConf): Range[] {
+export function getRanges(conf: PluginConf): Range[] {
   const { ranges, subnet } = (conf["ipam"] ?? {}) as IpamConf;
   return ranges ? ranges.flatMap((set) => set.slice(0, 1)) : subnet ? [{ subnet }] : [];
 }
@@ -36,7 +36,7 @@ const dataDirOf = (conf: PluginConf): string => join((conf["ipam"] as IpamConf |
  * each address is a file that holds the container ID and interface name. Creating that file reserves the address.
  */
 export function reserve(conf: PluginConf, attachment: Attachment): Lease[] {
-  const ranges = rangesOf(conf);
+  const ranges = getRanges(conf);
   if (ranges.length === 0) throw new Error("ipam: no IP range is configured");
   try {
     return ranges.map((range, index) => reserveFrom(range, index, dataDirOf(conf), attachment));
@@ -48,7 +48,7 @@ export function reserve(conf: PluginConf, attachment: Attachment): Lease[] {
 
 function reserveFrom(range: Range, index: number, dir: string, attachment: Attachment): Lease {
   const subnet = parseSubnet(range.subnet);
-  const gateway = range.gateway || gatewayOf(subnet);
+  const gateway = range.gateway || getGateway(subnet);
   const last = join(dir, `last_reserved_ip.${index}`);
   mkdirSync(dir, { recursive: true });
   // A lease appears together with its content, so an empty one can only be left from a power failure.

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
-import { familyOf, type IpFamily, joinHostPort } from "@flotilla/base";
+import { getIpFamily, type IpFamily, joinHostPort } from "@flotilla/base";
 import { run } from "../../exec.ts";
 import { tool } from "../../tools.ts";
 import type { Attachment, CniResult, PluginConf, PluginRunner } from "../types.ts";
@@ -33,7 +33,7 @@ export const portmapPlugin: PluginRunner = async (command, conf, attachment) => 
   for (const { address } of result.ips ?? []) {
     const [pod = ""] = address.split("/");
     const rules = portRules(mappings, pod);
-    if (rules.length > 0) await forward(TABLES[familyOf(pod)], rules, { address, bridge, attachment });
+    if (rules.length > 0) await forward(TABLES[getIpFamily(pod)], rules, { address, bridge, attachment });
   }
   return result;
 };
@@ -54,7 +54,7 @@ async function forward(
 /** Returns the iptables arguments of one DNAT rule per port mapping in the pod's IP family. `pod` is the pod IP. */
 export function portRules(mappings: readonly PortMapping[], pod: string): string[][] {
   return mappings
-    .filter(({ hostIP }) => !hostIP || familyOf(hostIP) === familyOf(pod))
+    .filter(({ hostIP }) => !hostIP || getIpFamily(hostIP) === getIpFamily(pod))
     .map(({ hostPort, containerPort, protocol, hostIP }) => [
       ...["-p", protocol],
       ...(hostIP && !ALL_ADDRESSES.includes(hostIP) ? ["-d", hostIP] : []),
@@ -75,7 +75,7 @@ async function prepare(nat: Nat, address: string, bridge: string | undefined): P
   await ensure(nat, "PREROUTING", local);
   await ensure(nat, "OUTPUT", local);
   await ensure(nat, "POSTROUTING", ["-s", address, ...masquerade]);
-  if (familyOf(address) === "IPv6") return; // the kernel never sends packets from ::1 to another interface
+  if (getIpFamily(address) === "IPv6") return; // the kernel never sends packets from ::1 to another interface
   await ensure(nat, "POSTROUTING", ["-s", "127.0.0.0/8", ...masquerade]);
   try {
     // Without this setting the kernel drops packets from 127.0.0.1 that go to another interface.

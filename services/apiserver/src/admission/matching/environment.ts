@@ -6,7 +6,11 @@ import { admissionRequest, requestNamespace } from "./request.ts";
 import type { VersionedObjects } from "./versioned-objects.ts";
 
 /** Returns the CEL variables that are available to both webhooks and policies. */
-export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttributes, versioned: VersionedObjects): Record<string, unknown> {
+export function buildBindings(
+  authorizer: Authorizer,
+  attributes: AdmissionAttributes,
+  versioned: VersionedObjects,
+): Record<string, unknown> {
   const { definition, subresource, name, user } = attributes;
   const namespace = requestNamespace(attributes);
   const access = accessOf(authorizer, user);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, filledPod, PODS, podOf } from "../testing/fixture.ts";
+import { admit, buildPod, filledPod, PODS } from "../testing/fixture.ts";
 import { alwaysPullImages } from "./always-pull-images.ts";
 
 test("container and volume images are always pulled, regardless of the pod's pull policy", async () => {
@@ -19,7 +19,7 @@ test("container and volume images are always pulled, regardless of the pod's pul
 });
 
 test("an update only sets the pull policy if it adds a new image", async () => {
-  const pod = (image: string) => podOf({ containers: [{ name: "c", image, imagePullPolicy: "Never" }] });
+  const pod = (image: string) => buildPod({ containers: [{ name: "c", image, imagePullPolicy: "Never" }] });
   const same = pod("a");
   const other = pod("b");
   for (const object of [same, other]) await admit(alwaysPullImages(), { ...PODS, operation: "UPDATE" }, object, pod("a"));

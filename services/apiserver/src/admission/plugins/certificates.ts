@@ -1,5 +1,5 @@
 import { type CertificateSigningRequest, jsonEqual, type KubeObject } from "@flotilla/api";
-import { checkOf } from "../../authz/attributes.ts";
+import { buildCheckAttributes } from "../../authz/attributes.ts";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { forbidden } from "../../request/errors.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
@@ -56,7 +56,7 @@ const asCsr = (object: KubeObject): CertificateSigningRequest => object as Certi
 function authorizeSigner(authorizer: Authorizer, { user, definition, name }: AdmissionAttributes, verb: string, signer: string): void {
   const domain = signer.split("/")[0];
   const allowed = [signer, `${domain}/*`].some(
-    (signerName) => authorizer.authorize(checkOf(user, verb, { group: GROUP, resource: "signers", name: signerName })).allowed,
+    (signerName) => authorizer.authorize(buildCheckAttributes(user, verb, { group: GROUP, resource: "signers", name: signerName })).allowed,
   );
   if (!allowed) throw forbidden(definition, name, `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`);
 }

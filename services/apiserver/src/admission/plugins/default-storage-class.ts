@@ -1,4 +1,4 @@
-import { defaultStorageClassOf, type KubeObject, type PersistentVolumeClaim } from "@flotilla/api";
+import { findDefaultStorageClass, type KubeObject, type PersistentVolumeClaim } from "@flotilla/api";
 import { type CacheReader, cachedObjects } from "../../storage/cached.ts";
 import type { AdmissionPlugin } from "../plugin.ts";
 
@@ -13,7 +13,7 @@ export function defaultStorageClass({ store }: { store: CacheReader }): Admissio
       if (operation !== "CREATE" || subresource !== "") return;
       const { spec } = object as KubeObject & PersistentVolumeClaim;
       if (!spec || spec.storageClassName !== undefined || object.metadata.annotations?.[BETA_CLASS] !== undefined) return;
-      const found = defaultStorageClassOf(cachedObjects(store, "storageclasses", ""));
+      const found = findDefaultStorageClass(cachedObjects(store, "storageclasses", ""));
       if (found) spec.storageClassName = found.metadata.name;
     },
   };

@@ -1,23 +1,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
+import { admit, buildPod, MemoryStore, PODS } from "../testing/fixture.ts";
 import { namespaceLifecycle } from "./namespace-lifecycle.ts";
 
 test("objects are only created in a namespace that exists and isn't being deleted", async () => {
   const store = new MemoryStore();
   const plugin = namespaceLifecycle({ store });
-  assert.match(await admit(plugin, PODS, podOf({})), /namespaces "ns" not found/);
+  assert.match(await admit(plugin, PODS, buildPod({})), /namespaces "ns" not found/);
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } });
-  assert.equal(await admit(plugin, PODS, podOf({})), "");
+  assert.equal(await admit(plugin, PODS, buildPod({})), "");
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Terminating" } });
-  assert.match(await admit(plugin, PODS, podOf({})), /unable to create new content in namespace ns because it is being terminated/);
-  assert.equal(await admit(plugin, { ...PODS, operation: "UPDATE" }, podOf({}), podOf({})), "", "existing objects can still change");
+  assert.match(await admit(plugin, PODS, buildPod({})), /unable to create new content in namespace ns because it is being terminated/);
+  assert.equal(await admit(plugin, { ...PODS, operation: "UPDATE" }, buildPod({}), buildPod({})), "", "existing objects can still change");
 });
 
 test("a newly created namespace is found even if the cache is stale", async () => {
   const store = new MemoryStore();
   store.waitUntilFresh = async () => void store.seed("namespaces", { metadata: { name: "ns" } });
-  assert.equal(await admit(namespaceLifecycle({ store }), PODS, podOf({})), "");
+  assert.equal(await admit(namespaceLifecycle({ store }), PODS, buildPod({})), "");
 });
 
 test("system namespaces can't be deleted", async () => {

@@ -1,5 +1,5 @@
 import { type Definitions, groupVersion, jsonEqual, type KubeObject, type ResourceDefinition } from "@flotilla/api";
-import { checkOf } from "../../authz/attributes.ts";
+import { buildCheckAttributes } from "../../authz/attributes.ts";
 import type { Attributes, Authorizer } from "../../authz/authorizer.ts";
 import { forbidden } from "../../request/errors.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
@@ -34,7 +34,7 @@ export function ownerReferencesPermission({
       if (attributes.operation !== "CREATE") checkAccess(deleteCheck(attributes), "cannot set an ownerRef on a resource you can't delete");
       const blocking = newlyBlocking(owners, ownersOf(old));
       // A user who may update all finalizers can also reference an owner of an unknown kind, such as an extension server's.
-      if (blocking.length === 0 || authorizer.authorize(checkOf(attributes.user, "update", ALL_FINALIZERS)).allowed) return;
+      if (blocking.length === 0 || authorizer.authorize(buildCheckAttributes(attributes.user, "update", ALL_FINALIZERS)).allowed) return;
       for (const owner of blocking) {
         const kinds = kindsOf(definitions, owner);
         if (kinds.length === 0) {
@@ -61,7 +61,7 @@ const kindsOf = (definitions: Definitions, { apiVersion, kind }: Owner): Resourc
 
 function deleteCheck({ user, definition, namespace, name, subresource }: AdmissionAttributes): Attributes {
   const { group, resource } = definition;
-  return checkOf(user, "delete", { group, resource, subresource, namespace, name });
+  return buildCheckAttributes(user, "delete", { group, resource, subresource, namespace, name });
 }
 
 /** Returns the check whether the user may update the owner's finalizers. A namespaced owner is in the object's own namespace. */
@@ -70,5 +70,5 @@ function finalizersCheck(
   { group, resource, namespaced }: ResourceDefinition,
   { name }: Owner,
 ): Attributes {
-  return checkOf(user, "update", { group, resource, subresource: "finalizers", name, ...(namespaced ? { namespace } : {}) });
+  return buildCheckAttributes(user, "update", { group, resource, subresource: "finalizers", name, ...(namespaced ? { namespace } : {}) });
 }

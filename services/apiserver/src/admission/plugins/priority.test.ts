@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, filledPod, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
+import { admit, buildPod, filledPod, MemoryStore, PODS } from "../testing/fixture.ts";
 import { priority } from "./priority.ts";
 
 test("priority: a class must exist, even if it is called `constructor`; the lowest default class counts; pods can't deviate from it", async () => {
   const store = new MemoryStore();
   const plugin = priority({ store });
-  assert.match(await admit(plugin, PODS, podOf({ priorityClassName: "constructor" })), /no PriorityClass with name constructor was found/);
+  assert.match(
+    await admit(plugin, PODS, buildPod({ priorityClassName: "constructor" })),
+    /no PriorityClass with name constructor was found/,
+  );
   const classOf = (name: string, value: number, more: object = {}) => ({ metadata: { name }, value, ...more });
   store.seed(
     "priorityclasses",
@@ -16,7 +19,7 @@ test("priority: a class must exist, even if it is called `constructor`; the lowe
   const { priorityClassName, priority: value, preemptionPolicy } = await filledPod(plugin, {});
   assert.deepEqual([priorityClassName, value, preemptionPolicy], ["low", 3, "Never"]);
   assert.match(
-    await admit(plugin, PODS, podOf({ preemptionPolicy: "PreemptLowerPriority" })),
+    await admit(plugin, PODS, buildPod({ preemptionPolicy: "PreemptLowerPriority" })),
     /computed Never from the given PriorityClass name/,
   );
   const CLASSES = { resource: "priorityclasses", group: "scheduling.k8s.io" };

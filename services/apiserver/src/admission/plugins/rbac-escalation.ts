@@ -1,9 +1,9 @@
 import { apiError, type ClusterRole, jsonEqual, type KubeObject, type RoleBinding } from "@flotilla/api";
-import { checkOf } from "../../authz/attributes.ts";
+import { buildCheckAttributes } from "../../authz/attributes.ts";
 import { ALL_RULES, type Authorizer, type PolicyRule } from "../../authz/authorizer.ts";
 import { NO_LIST } from "../../authz/node.ts";
 import { effectiveRules } from "../../authz/rbac.ts";
-import { compact, uncovered } from "../../authz/rules.ts";
+import { compact, findUncoveredRules } from "../../authz/rules.ts";
 import { aggregate, forbidden, notFound } from "../../request/errors.ts";
 import { cachedObject, cachedObjects } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
@@ -51,7 +51,7 @@ function checkRole(authorizer: Authorizer, attributes: AdmissionAttributes, obje
   checkCovered(authorizer, attributes, rulesOf(object));
   if (!isAggregated(object) && !(old && isAggregated(old))) return;
   // An aggregated role can get any permission later, so its author must have them all.
-  const missing = uncovered(authorizer.rulesFor(attributes.user, attributes.namespace), ALL_RULES);
+  const missing = findUncoveredRules(authorizer.rulesFor(attributes.user, attributes.namespace), ALL_RULES);
   if (missing.length > 0) throw forbidden(definition, name, "must have cluster-admin privileges to use the aggregationRule");
 }
 
@@ -85,12 +85,12 @@ async function checkBinding(
 const rulesOf = (role: KubeObject): PolicyRule[] => (role["rules"] ?? []) as PolicyRule[];
 
 function allows(authorizer: Authorizer, { user, namespace }: AdmissionAttributes, verb: string, resource: string, name: string): boolean {
-  return authorizer.authorize(checkOf(user, verb, { group: GROUP, resource, namespace, name })).allowed;
+  return authorizer.authorize(buildCheckAttributes(user, verb, { group: GROUP, resource, namespace, name })).allowed;
 }
 
 function checkCovered(authorizer: Authorizer, attributes: AdmissionAttributes, requested: PolicyRule[]): void {
   const { user, namespace, definition, name } = attributes;
-  const missing = uncovered(authorizer.rulesFor(user, namespace), requested);
+  const missing = findUncoveredRules(authorizer.rulesFor(user, namespace), requested);
   if (missing.length === 0) return;
   const groups = user.groups.map((group) => JSON.stringify(group)).join(" ");
   throw forbidden(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, filledPod, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
+import { admit, buildPod, filledPod, MemoryStore, PODS } from "../testing/fixture.ts";
 import { runtimeClass } from "./runtime-class.ts";
 
 test("a pod that is admitted twice gets the tolerations of its runtime class once", async () => {
@@ -12,11 +12,11 @@ test("a pod that is admitted twice gets the tolerations of its runtime class onc
   const spec = await filledPod(plugin, { runtimeClassName: "r" });
   await admit(plugin, PODS, { metadata: { name: "x" }, spec });
   assert.deepEqual([spec["tolerations"], spec["overhead"]], [[toleration], { cpu: "1" }]);
-  assert.match(await admit(plugin, PODS, podOf({ overhead: { cpu: "1" } })), /Pod Overhead set without corresponding RuntimeClass/);
-  assert.match(await admit(plugin, PODS, podOf({ runtimeClassName: "r", overhead: { cpu: "2" } })), /Pod's Overhead doesn't match/);
+  assert.match(await admit(plugin, PODS, buildPod({ overhead: { cpu: "1" } })), /Pod Overhead set without corresponding RuntimeClass/);
+  assert.match(await admit(plugin, PODS, buildPod({ runtimeClassName: "r", overhead: { cpu: "2" } })), /Pod's Overhead doesn't match/);
   store.seed("runtimeclasses", { metadata: { name: "light" } });
-  assert.match(await admit(plugin, PODS, podOf({ runtimeClassName: "light", overhead: { cpu: "1" } })), /Pod Overhead set without/);
-  assert.match(await admit(plugin, PODS, podOf({ overhead: {} })), /Pod Overhead set without/, "upstream refuses an empty one, too");
+  assert.match(await admit(plugin, PODS, buildPod({ runtimeClassName: "light", overhead: { cpu: "1" } })), /Pod Overhead set without/);
+  assert.match(await admit(plugin, PODS, buildPod({ overhead: {} })), /Pod Overhead set without/, "upstream refuses an empty one, too");
 });
 
 test("overhead is compared by quantity, and redundant tolerations are dropped", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { admit, attributesFor, filledPod, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
+import { admit, attributesFor, buildPod, filledPod, MemoryStore, PODS } from "../testing/fixture.ts";
 import { serviceAccount } from "./service-account.ts";
 
 test("a container that was added later uses the existing token volume; a mirror pod can't refer to secrets", async () => {
@@ -16,7 +16,7 @@ test("a container that was added later uses the existing token volume; a mirror 
     [[spec["volumes"][0].name], [spec["volumes"][0].name]],
   );
   const mirror = (volume: object) =>
-    admit(plugin, PODS, podOf({ volumes: [{ name: "v", ...volume }] }, { annotations: { "kubernetes.io/config.mirror": "x" } }));
+    admit(plugin, PODS, buildPod({ volumes: [{ name: "v", ...volume }] }, { annotations: { "kubernetes.io/config.mirror": "x" } }));
   assert.match(await mirror({ secret: { secretName: "s" } }), /a mirror pod may not reference secrets/);
   assert.match(
     await mirror({ projected: { sources: [{ serviceAccountToken: { path: "t" } }] } }),
@@ -33,7 +33,7 @@ test("a service account can limit its pods to the secrets that it lists", async 
   });
   const store = new MemoryStore().seed("serviceaccounts", account("default", "true"), account("free", "false"));
   const plugin = serviceAccount({ store: store as never, random: seededRandom(1) });
-  const create = (spec: object) => admit(plugin, PODS, podOf(spec));
+  const create = (spec: object) => admit(plugin, PODS, buildPod(spec));
   const volumes = (secretName: string) => [{ name: "v", secret: { secretName } }];
   const env = (name: string) => [{ name: "c", env: [{ name: "E", valueFrom: { secretKeyRef: { name, key: "k" } } }] }];
   const envFrom = (name: string) => [{ name: "c", envFrom: [{ secretRef: { name } }] }];
@@ -48,7 +48,7 @@ test("a service account can limit its pods to the secrets that it lists", async 
   assert.match(await create({ imagePullSecrets: [{ name: "own" }] }), /imagePullSecrets\[0\].name="own" is not allowed/);
 
   const debug = (ephemeralContainers: object[]) => {
-    const pod = podOf({ serviceAccountName: "default", volumes: volumes("other"), ephemeralContainers });
+    const pod = buildPod({ serviceAccountName: "default", volumes: volumes("other"), ephemeralContainers });
     return admit(plugin, { ...PODS, operation: "UPDATE", subresource: "ephemeralcontainers" }, pod, pod);
   };
   assert.equal(await debug(env("own")), "");
@@ -57,6 +57,6 @@ test("a service account can limit its pods to the secrets that it lists", async 
 
 test("a service account set by a webhook must also exist", async () => {
   const plugin = serviceAccount({ store: new MemoryStore() as never, random: seededRandom(1) });
-  const validate = async () => plugin.validate!(attributesFor(PODS), podOf({ serviceAccountName: "gone" }) as never, undefined);
+  const validate = async () => plugin.validate!(attributesFor(PODS), buildPod({ serviceAccountName: "gone" }) as never, undefined);
   await assert.rejects(validate, /serviceaccount "gone" not found/);
 });

@@ -1,4 +1,4 @@
-import { type Container, type Pod, pathSegmentErrors, type ServiceAccount, secretNamesOf } from "@flotilla/api";
+import { type Container, listSecretNames, type Pod, pathSegmentErrors, type ServiceAccount } from "@flotilla/api";
 import { type Random, randomName } from "@flotilla/base";
 import { invalidName } from "../../request/errors.ts";
 import { cachedObject } from "../../storage/cached.ts";
@@ -70,7 +70,7 @@ function checkSecrets(attributes: AdmissionAttributes, pod: Pod, account: Servic
 function checkMirror(attributes: AdmissionAttributes, pod: Pod): void {
   const reject = (what: string) => forbiddenError(attributes, pod, `a mirror pod may not ${what}`);
   if (pod.spec?.serviceAccountName) throw reject("reference service accounts");
-  if (pod.spec && secretNamesOf(pod.spec).length > 0) throw reject("reference secrets");
+  if (pod.spec && listSecretNames(pod.spec).length > 0) throw reject("reference secrets");
   const sources = (pod.spec?.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
   if (sources.some(({ serviceAccountToken }) => serviceAccountToken)) throw reject("use ServiceAccountToken volume projections");
 }

@@ -1,14 +1,14 @@
 import type { Container } from "@flotilla/api";
 import {
   type Check,
-  containersOf,
   containersWhere,
   hasUserNamespace,
+  listContainers,
   naming,
   plural,
-  quoted,
+  quoteNames,
   setters,
-  sorted,
+  sortUnique,
   unmaskedProc,
   VALID_SECCOMP,
 } from "./check.ts";
@@ -51,16 +51,16 @@ export const BASELINE: Check[] = [
         .filter(([key, value]) => key.startsWith(APPARMOR_ANNOTATION) && value !== "" && value !== "runtime/default")
         .filter(([, value]) => !value.startsWith("localhost/"))
         .map(([key, value]) => `${key}=${JSON.stringify(value)}`);
-      const types = sorted([
+      const types = sortUnique([
         ...(podProfile && bad(podProfile) ? [podProfile.type] : []),
         ...containers.flatMap(({ securityContext }) => securityContext?.appArmorProfile?.type ?? []),
       ]);
-      const values = [...types, ...sorted(annotations)];
+      const values = [...types, ...sortUnique(annotations)];
       if (values.length === 0) return undefined;
       const who = [setters(bad(podProfile), containers), annotations.length > 0 ? plural(annotations.length, "annotation") : undefined];
       return {
         reason: plural(values.length, "forbidden AppArmor profile"),
-        detail: `${who.filter((one) => one !== undefined).join(" and ")} must not set AppArmor profile type to ${quoted(values)}`,
+        detail: `${who.filter((one) => one !== undefined).join(" and ")} must not set AppArmor profile type to ${quoteNames(values)}`,
       };
     },
   },
@@ -71,10 +71,10 @@ export const BASELINE: Check[] = [
       const disallowed = (add: string[] | undefined) => (add ?? []).filter((capability) => !CAPABILITIES.has(capability));
       const bad = containersWhere(spec, (context) => disallowed(context?.capabilities?.add).length > 0);
       if (bad.length === 0) return undefined;
-      const added = sorted(bad.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)));
+      const added = sortUnique(bad.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)));
       return {
         reason: "non-default capabilities",
-        detail: `${naming(bad)} must not include ${quoted(added)} in securityContext.capabilities.add`,
+        detail: `${naming(bad)} must not include ${quoteNames(added)} in securityContext.capabilities.add`,
       };
     },
   },
@@ -91,16 +91,18 @@ export const BASELINE: Check[] = [
     since: 0,
     find({ spec }) {
       const names = (spec.volumes ?? []).filter(({ hostPath }) => hostPath).map(({ name }) => name);
-      return names.length > 0 ? { reason: "hostPath volumes", detail: `${plural(names.length, "volume")} ${quoted(names)}` } : undefined;
+      return names.length > 0
+        ? { reason: "hostPath volumes", detail: `${plural(names.length, "volume")} ${quoteNames(names)}` }
+        : undefined;
     },
   },
   {
     id: "hostPorts",
     since: 0,
     find({ spec }) {
-      const bad = containersOf(spec).filter(({ ports }) => ports?.some(({ hostPort }) => hostPort));
+      const bad = listContainers(spec).filter(({ ports }) => ports?.some(({ hostPort }) => hostPort));
       if (bad.length === 0) return undefined;
-      const ports = sorted(
+      const ports = sortUnique(
         bad.flatMap((container) => (container.ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []))),
       );
       return {
@@ -113,12 +115,15 @@ export const BASELINE: Check[] = [
     id: "hostProbesAndHostLifecycle",
     since: 34,
     find({ spec }) {
-      const bad = containersOf(spec).filter((container) => hostsOf(container).length > 0);
+      const bad = listContainers(spec).filter((container) => hostsOf(container).length > 0);
       if (bad.length === 0) return undefined;
-      const names = sorted(bad.map(({ name }) => name));
-      const hosts = sorted(bad.flatMap(hostsOf));
-      const who = `${plural(names.length, "container")} ${quoted(names)} ${plural(names.length, "uses", "use")}`;
-      return { reason: "probe or lifecycle host", detail: `${who} ${plural(hosts.length, "probe or lifecycle host")} ${quoted(hosts)}` };
+      const names = sortUnique(bad.map(({ name }) => name));
+      const hosts = sortUnique(bad.flatMap(hostsOf));
+      const who = `${plural(names.length, "container")} ${quoteNames(names)} ${plural(names.length, "uses", "use")}`;
+      return {
+        reason: "probe or lifecycle host",
+        detail: `${who} ${plural(hosts.length, "probe or lifecycle host")} ${quoteNames(hosts)}`,
+      };
     },
   },
   {
@@ -145,9 +150,9 @@ export const BASELINE: Check[] = [
       const who = setters(bad(spec.securityContext?.seLinuxOptions), containers);
       if (!who) return undefined;
       const all: Options[] = [spec.securityContext?.seLinuxOptions, ...containers.map((c) => c.securityContext?.seLinuxOptions)];
-      const badTypes = sorted(all.map((options) => options?.type ?? "").filter((type) => !types.includes(type)));
+      const badTypes = sortUnique(all.map((options) => options?.type ?? "").filter((type) => !types.includes(type)));
       const what = [
-        ...(badTypes.length > 0 ? [`${plural(badTypes.length, "type")} ${quoted(badTypes)}`] : []),
+        ...(badTypes.length > 0 ? [`${plural(badTypes.length, "type")} ${quoteNames(badTypes)}`] : []),
         ...(all.some((options) => options?.user) ? ["user may not be set"] : []),
         ...(all.some((options) => options?.role) ? ["role may not be set"] : []),
       ];
@@ -161,18 +166,18 @@ export const BASELINE: Check[] = [
       if (minor < 19)
         return seccompAnnotations(
           metadata.annotations ?? {},
-          containersOf(spec).map(({ name }) => name),
+          listContainers(spec).map(({ name }) => name),
         );
       const bad = (profile: { type?: string } | undefined) => profile !== undefined && !VALID_SECCOMP.has(profile.type ?? "");
       const podProfile = spec.securityContext?.seccompProfile;
       const containers = containersWhere(spec, (context) => bad(context?.seccompProfile));
       const who = setters(bad(podProfile), containers);
       if (!who) return undefined;
-      const values = sorted([
+      const values = sortUnique([
         ...(podProfile && bad(podProfile) ? [podProfile.type] : []),
         ...containers.flatMap(({ securityContext }) => securityContext?.seccompProfile?.type ?? []),
       ]);
-      return { reason: "seccompProfile", detail: `${who} must not set securityContext.seccompProfile.type to ${quoted(values)}` };
+      return { reason: "seccompProfile", detail: `${who} must not set securityContext.seccompProfile.type to ${quoteNames(values)}` };
     },
   },
   {
@@ -208,5 +213,5 @@ function seccompAnnotations(annotations: Record<string, string>, containers: str
     .filter((key) => annotations[key] !== undefined && !allowed(annotations[key]))
     .map((key) => `${key}=${JSON.stringify(annotations[key])}`);
   if (bad.length === 0) return undefined;
-  return { reason: "seccompProfile", detail: `forbidden ${plural(bad.length, "annotation")} ${sorted(bad).join(", ")}` };
+  return { reason: "seccompProfile", detail: `forbidden ${plural(bad.length, "annotation")} ${sortUnique(bad).join(", ")}` };
 }

@@ -24,22 +24,22 @@ export interface Check {
 type SecurityContext = NonNullable<Container["securityContext"]>;
 export type Profile = { type?: string };
 
-export function containersOf({ initContainers = [], containers = [], ephemeralContainers = [] }: PodSpec): Container[] {
+export function listContainers({ initContainers = [], containers = [], ephemeralContainers = [] }: PodSpec): Container[] {
   return [...initContainers, ...containers, ...(ephemeralContainers as Container[])];
 }
 
 export const plural = (count: number, one: string, many = `${one}s`): string => (count === 1 ? one : many);
 /** As in upstream, quotes inside of a name aren't escaped. */
-export const quoted = (names: Iterable<string>): string => Array.from(names, (name) => `"${name}"`).join(", ");
-export const sorted = (values: Iterable<string>): string[] => [...new Set(values)].sort();
+export const quoteNames = (names: Iterable<string>): string => Array.from(names, (name) => `"${name}"`).join(", ");
+export const sortUnique = (values: Iterable<string>): string[] => [...new Set(values)].sort();
 
 /** Names containers in a message, such as `container "a"` or `containers "a", "b"`. */
 export const naming = (containers: readonly Container[]): string =>
-  `${plural(containers.length, "container")} ${quoted(containers.map(({ name }) => name))}`;
+  `${plural(containers.length, "container")} ${quoteNames(containers.map(({ name }) => name))}`;
 
 /** Returns the containers whose security context is `bad`. The context is undefined if a container has none. */
 export const containersWhere = (spec: PodSpec, bad: (context: SecurityContext | undefined) => boolean): Container[] =>
-  containersOf(spec).filter(({ securityContext }) => bad(securityContext));
+  listContainers(spec).filter(({ securityContext }) => bad(securityContext));
 
 /**
  * Names the pod and containers with a forbidden setting, such as `pod and container "a"`. Returns undefined if there are none.
@@ -59,8 +59,8 @@ export const hasUserNamespace = ({ hostUsers }: PodSpec, minor: number): boolean
 export function unmaskedProc(spec: PodSpec): Finding | undefined {
   const bad = containersWhere(spec, (context) => (context?.procMount ?? "Default") !== "Default");
   if (bad.length === 0) return undefined;
-  const values = sorted(bad.flatMap(({ securityContext }) => securityContext?.procMount ?? []));
-  return { reason: "procMount", detail: `${naming(bad)} must not set securityContext.procMount to ${quoted(values)}` };
+  const values = sortUnique(bad.flatMap(({ securityContext }) => securityContext?.procMount ?? []));
+  return { reason: "procMount", detail: `${naming(bad)} must not set securityContext.procMount to ${quoteNames(values)}` };
 }
 
 export const VALID_SECCOMP = new Set(["RuntimeDefault", "Localhost"]);

@@ -2,11 +2,11 @@ import { invalidError, jsonEqual, type Namespace, type Pod } from "@flotilla/api
 import { forbidden } from "../../request/errors.ts";
 import { type CacheReader, cachedNamespace, cachedObjects } from "../../storage/cached.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
-import { containersOf, type Finding, type Subject } from "./check.ts";
-import { detailsOf, findViolations, reasonsOf } from "./evaluate.ts";
-import { formatLevel, LEVELS, type LevelVersion, type Policy, policyOf } from "./policy.ts";
-import { exemptionOf, ignoredLabels, NO_SETTINGS, type PodSecuritySettings } from "./settings.ts";
-import { templateOf, templatePath } from "./templates.ts";
+import { type Finding, listContainers, type Subject } from "./check.ts";
+import { findViolations, formatDetails, formatReasons } from "./evaluate.ts";
+import { formatLevel, LEVELS, type LevelVersion, type Policy, parsePolicy } from "./policy.ts";
+import { findExemption, ignoredLabels, NO_SETTINGS, type PodSecuritySettings } from "./settings.ts";
+import { getTemplate, templatePath } from "./templates.ts";
 
 /** Subresources of pods that don't change the pod's spec. */
 const IGNORED_SUBRESOURCES = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
@@ -38,14 +38,14 @@ export function podSecurity({
       }
       const isPodWrite = core && definition.resource === "pods" && !IGNORED_SUBRESOURCES.has(subresource);
       if (!isPodWrite && (subresource !== "" || templatePath(definition) === undefined)) return;
-      const subject = isPodWrite ? (object as Pod as Subject) : templateOf(definition, object);
+      const subject = isPodWrite ? (object as Pod as Subject) : getTemplate(definition, object);
       if (!subject || (isPodWrite && old && !isSignificantUpdate(object as Pod, old as Pod))) return;
-      const exemption = exemptionOf(config, attributes, subject);
+      const exemption = findExemption(config, attributes, subject);
       if (exemption) {
         attributes.annotations[`${AUDIT}exempt`] = exemption;
         return;
       }
-      const { policy } = policyOf(cachedNamespace(store, namespace)?.metadata.labels, config.defaults);
+      const { policy } = parsePolicy(cachedNamespace(store, namespace)?.metadata.labels, config.defaults);
       evaluatePod(attributes, policy, subject, isPodWrite);
     },
   };
@@ -68,7 +68,7 @@ function evaluatePod(attributes: AdmissionAttributes, policy: Policy, subject: S
     return found;
   };
   const violates = (levelVersion: LevelVersion) =>
-    `PodSecurity ${JSON.stringify(formatLevel(levelVersion))}: ${detailsOf(findings(levelVersion))}`;
+    `PodSecurity ${JSON.stringify(formatLevel(levelVersion))}: ${formatDetails(findings(levelVersion))}`;
   if (findings(audit).length > 0) annotations[`${AUDIT}audit-violations`] = `would violate ${violates(audit)}`;
   if (enforced && findings(enforce).length > 0) throw forbidden(attributes.definition, attributes.name, `violates ${violates(enforce)}`);
   if (findings(warn).length > 0) attributes.warnings.push(`would violate ${violates(warn)}`);
@@ -76,7 +76,7 @@ function evaluatePod(attributes: AdmissionAttributes, policy: Policy, subject: S
 
 /** Whether an update changes an image or adds a container. Other updates of a running pod are allowed under any level. */
 function isSignificantUpdate(pod: Pod, old: Pod): boolean {
-  const images = ({ spec }: Pod) => (spec ? containersOf(spec).map(({ image }) => image) : []);
+  const images = ({ spec }: Pod) => (spec ? listContainers(spec).map(({ image }) => image) : []);
   return !jsonEqual(images(pod), images(old));
 }
 
@@ -87,8 +87,8 @@ function checkNamespace(
   namespace: Namespace,
   old: Namespace | undefined,
 ): void {
-  const { policy, errors } = policyOf(namespace.metadata.labels, settings.defaults);
-  const before = old && policyOf(old.metadata.labels, settings.defaults);
+  const { policy, errors } = parsePolicy(namespace.metadata.labels, settings.defaults);
+  const before = old && parsePolicy(old.metadata.labels, settings.defaults);
   const texts = (list: typeof errors) => list.list.map(({ field, message }) => field + message).join();
   if (!errors.empty && (!before || texts(errors) !== texts(before.errors))) {
     throw invalidError("", "Namespace", attributes.name, errors);
@@ -109,7 +109,7 @@ function existingViolations(store: CacheReader, { exemptions }: PodSecuritySetti
     if (exemptions.runtimeClasses.includes(pod.spec?.runtimeClassName ?? "")) continue;
     const findings = findViolations(level, pod as Subject);
     if (findings.length === 0) continue;
-    const reasons = reasonsOf(findings);
+    const reasons = formatReasons(findings);
     byReason.set(reasons, [...(byReason.get(reasons) ?? []), pod.metadata.name]);
   }
   if (byReason.size === 0) return [];

@@ -16,7 +16,7 @@ export type Policy = Record<(typeof MODES)[number], LevelVersion>;
 export const LABEL = "pod-security.kubernetes.io/";
 const VERSION = /^v1\.(0|[1-9][0-9]*)$/;
 
-export const minorOf = ({ minor }: LevelVersion): number => (minor === "latest" ? Number(KUBERNETES_MINOR) : minor);
+export const getMinorVersion = ({ minor }: LevelVersion): number => (minor === "latest" ? Number(KUBERNETES_MINOR) : minor);
 
 /** Returns a text such as "restricted:latest" or "baseline:v1.25". */
 export const formatLevel = ({ level, minor }: LevelVersion): string => `${level}:${minor === "latest" ? minor : `v1.${minor}`}`;
@@ -27,7 +27,7 @@ export const sameLevel = (a: LevelVersion, b: LevelVersion): boolean => a.level 
 export const PRIVILEGED: LevelVersion = { level: "privileged", minor: "latest" };
 
 /** Parses a valid level and version, such as "baseline" and "v1.25". */
-export const levelVersionOf = (level: string, version: string): LevelVersion => ({
+export const parseLevelVersion = (level: string, version: string): LevelVersion => ({
   level: level as Level,
   minor: version === "latest" ? version : Number(VERSION.exec(version)?.[1]),
 });
@@ -36,7 +36,7 @@ export const levelVersionOf = (level: string, version: string): LevelVersion => 
  * Reads the policy from a namespace's labels. Missing ones have the values of `defaults`. An unknown level is reported as an
  * error. It counts as "restricted" for `enforce`, and as "privileged" for the other modes. A wrong version counts as "latest".
  */
-export function policyOf(labels: Record<string, string> = {}, defaults: Policy): { policy: Policy; errors: FieldErrors } {
+export function parsePolicy(labels: Record<string, string> = {}, defaults: Policy): { policy: Policy; errors: FieldErrors } {
   const errors = new FieldErrors();
   const read = (mode: keyof Policy): LevelVersion => {
     const key = LABEL + mode;
@@ -52,7 +52,7 @@ export function policyOf(labels: Record<string, string> = {}, defaults: Policy):
     }
     if (version !== undefined) {
       const isValid = version === "latest" || (VERSION.test(version) && BigInt(version.slice("v1.".length)) < 2n ** 63n);
-      out.minor = isValid ? levelVersionOf(out.level, version).minor : "latest";
+      out.minor = isValid ? parseLevelVersion(out.level, version).minor : "latest";
       if (!isValid) errors.invalid(`metadata.labels[${key}-version]`, version, 'must be "latest" or "v1.x"');
     }
     return out;

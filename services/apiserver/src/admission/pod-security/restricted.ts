@@ -1,14 +1,14 @@
 import {
   type Check,
-  containersOf,
   containersWhere,
   hasUserNamespace,
   isWindows,
+  listContainers,
   naming,
   plural,
-  quoted,
+  quoteNames,
   setters,
-  sorted,
+  sortUnique,
   unmaskedProc,
   VALID_SECCOMP,
 } from "./check.ts";
@@ -41,10 +41,10 @@ export const RESTRICTED: Check[] = [
       const disallowed = (add: string[] | undefined) => (add ?? []).filter((capability) => capability !== "NET_BIND_SERVICE");
       const missingDropAll = containersWhere(spec, (context) => !(context?.capabilities?.drop ?? []).includes("ALL"));
       const adding = containersWhere(spec, (context) => disallowed(context?.capabilities?.add).length > 0);
-      const added = sorted(adding.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)));
+      const added = sortUnique(adding.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)));
       const details = [
         ...(missingDropAll.length > 0 ? [`${naming(missingDropAll)} must set securityContext.capabilities.drop=["ALL"]`] : []),
-        ...(adding.length > 0 ? [`${naming(adding)} must not include ${quoted(added)} in securityContext.capabilities.add`] : []),
+        ...(adding.length > 0 ? [`${naming(adding)} must not include ${quoteNames(added)} in securityContext.capabilities.add`] : []),
       ];
       return details.length > 0 ? { reason: "unrestricted capabilities", detail: details.join("; ") } : undefined;
     },
@@ -64,11 +64,11 @@ export const RESTRICTED: Check[] = [
         .map((volume) => ({ name: volume.name, type: Object.keys(volume).find((field) => field !== "name") ?? "unknown" }))
         .filter(({ type }) => !VOLUMES.has(type));
       if (bad.length === 0) return undefined;
-      const types = sorted(bad.map(({ type }) => type));
-      const volumes = `${plural(bad.length, "volume")} ${quoted(bad.map(({ name }) => name))}`;
+      const types = sortUnique(bad.map(({ type }) => type));
+      const volumes = `${plural(bad.length, "volume")} ${quoteNames(bad.map(({ name }) => name))}`;
       return {
         reason: "restricted volume types",
-        detail: `${volumes} ${plural(bad.length, "uses", "use")} ${plural(types.length, "restricted volume type")} ${quoted(types)}`,
+        detail: `${volumes} ${plural(bad.length, "uses", "use")} ${plural(types.length, "restricted volume type")} ${quoteNames(types)}`,
       };
     },
   },
@@ -112,13 +112,13 @@ export const RESTRICTED: Check[] = [
       const containers = containersWhere(spec, (context) => bad(context?.seccompProfile));
       const who = setters(bad(pod), containers);
       if (who) {
-        const values = sorted([
+        const values = sortUnique([
           ...(pod && bad(pod) ? [pod.type] : []),
           ...containers.flatMap((c) => c.securityContext?.seccompProfile?.type ?? []),
         ]);
-        return { reason, detail: `${who} must not set securityContext.seccompProfile.type to ${quoted(values)}` };
+        return { reason, detail: `${who} must not set securityContext.seccompProfile.type to ${quoteNames(values)}` };
       }
-      const unset = pod ? [] : containersOf(spec).filter(({ securityContext }) => !securityContext?.seccompProfile);
+      const unset = pod ? [] : listContainers(spec).filter(({ securityContext }) => !securityContext?.seccompProfile);
       if (unset.length === 0) return undefined;
       return { reason, detail: `pod or ${naming(unset)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"` };
     },

@@ -16,7 +16,7 @@ export const NO_SETTINGS: PodSecuritySettings = {
 };
 
 /** Returns why a request is exempt, in the words of upstream's audit annotation, or undefined if it has to be checked. */
-export function exemptionOf(
+export function findExemption(
   { exemptions }: PodSecuritySettings,
   { namespace, user }: Pick<AdmissionAttributes, "namespace" | "user">,
   subject?: Subject,

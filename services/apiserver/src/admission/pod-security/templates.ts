@@ -19,7 +19,7 @@ const TEMPLATES: Record<string, string> = {
 export const templatePath = ({ group, resource }: Kind): string | undefined => TEMPLATES[`${group}/${resource}`];
 
 /** Returns the pod template of an object, or undefined if it has none. */
-export function templateOf(kind: Kind, object: KubeObject): Subject | undefined {
+export function getTemplate(kind: Kind, object: KubeObject): Subject | undefined {
   const template = templatePath(kind)
     ?.split(".")
     // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time

@@ -11,12 +11,12 @@ import type {
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { cachedNamespace } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
-import { bindingsOf } from "../matching/environment.ts";
+import { buildBindings } from "../matching/environment.ts";
 import { matchedView, namespaceMatches, objectMatches } from "../matching/rules.ts";
 import { toVersionedObjects } from "../matching/versioned-objects.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
-import { type CompiledMatch, type Constraints, constraintsOf } from "./compiled.ts";
-import { paramDefinition, paramsOf } from "./params.ts";
+import { type CompiledMatch, type Constraints, compileConstraints } from "./compiled.ts";
+import { findParams, paramDefinition } from "./params.ts";
 
 export interface PolicyDeps {
   store: EtcdStore;
@@ -61,7 +61,7 @@ export function compiledOnce<P extends object, C>(compile: (policy: P) => C): (p
   };
 }
 
-export async function applicationsOf<P extends Policy, B extends Binding, C extends CompiledMatch>(
+export async function listApplications<P extends Policy, B extends Binding, C extends CompiledMatch>(
   deps: PolicyDeps,
   { policies, bindings, compile }: { policies: readonly P[]; bindings: readonly B[]; compile: (policy: P) => C },
   request: PolicyRequest,
@@ -80,9 +80,9 @@ export async function applicationsOf<P extends Policy, B extends Binding, C exte
     }
     for (const binding of bound) {
       const resources = binding.spec?.matchResources;
-      if (resources && !viewOfMatch(deps, constraintsOf(resources), request)) continue;
+      if (resources && !viewOfMatch(deps, compileConstraints(resources), request)) continue;
       try {
-        const params = await paramsOf(deps.store, kind, binding.spec?.paramRef, request.attributes);
+        const params = await findParams(deps.store, kind, binding.spec?.paramRef, request.attributes);
         found.push(...params.map((param) => ({ policy, binding, compiled, view, param })));
       } catch (error) {
         found.push({ policy, binding, error: `failed to configure binding: ${(error as Error).message}` });
@@ -117,7 +117,7 @@ export async function namesFor(
   { attributes, object, old }: PolicyRequest,
   { view, param }: { view: ResourceDefinition; param: KubeObject | null },
 ): Promise<Record<string, unknown>> {
-  const names = bindingsOf(deps.authorizer, attributes, await toVersionedObjects(attributes, view, object, old));
+  const names = buildBindings(deps.authorizer, attributes, await toVersionedObjects(attributes, view, object, old));
   const namespace = namespaceOf(deps, attributes);
   return { ...names, namespaceObject: namespace ? namespaceForCel(namespace) : null, params: param };
 }

@@ -52,7 +52,7 @@ export const compilerFor = ({ spec }: AnyPolicy): PolicyCompiler =>
 /** Compiles the fields that all policies share. This comes first, since the other expressions may use the variables. */
 function compileMatch({ spec = {} }: AnyPolicy, compiler: PolicyCompiler): CompiledMatch {
   return {
-    constraints: constraintsOf(spec.matchConstraints ?? {}),
+    constraints: compileConstraints(spec.matchConstraints ?? {}),
     conditions: new MatchConditions(spec.matchConditions ?? [], (expression) => compiler.condition(expression)),
     variables: (spec.variables ?? []).map(({ name = "", expression = "" }) => ({ name, value: compiler.variable(name, expression) })),
   };
@@ -92,7 +92,7 @@ export function patchExpression({ patchType, applyConfiguration, jsonPatch }: Mu
   return patch?.expression ?? "";
 }
 
-export const constraintsOf = ({
+export const compileConstraints = ({
   resourceRules,
   excludeResourceRules,
   matchPolicy,

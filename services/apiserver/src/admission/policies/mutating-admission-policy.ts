@@ -4,10 +4,10 @@ import { mutateInVersion } from "../matching/change.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
 import { type AdmissionPlugin, forbiddenError } from "../plugin.ts";
 import { MutationRounds, type Reinvocation } from "../reinvocation.ts";
-import { applicationsOf, compiledOnce, namesFor, type PolicyDeps, type PolicyRequest } from "./applications.ts";
+import { compiledOnce, listApplications, namesFor, type PolicyDeps, type PolicyRequest } from "./applications.ts";
 import { type CompiledMutation, compileMutation, type Mutation } from "./compiled.ts";
 import { evaluatePatch } from "./evaluate.ts";
-import { patched } from "./patch.ts";
+import { applyMutationResult } from "./patch.ts";
 
 /** Runs MutatingAdmissionPolicies (KEP-3962). Each sees the mutations of those before it. */
 export function mutatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
@@ -25,11 +25,11 @@ export function mutatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
 
 async function mutateAll(
   deps: PolicyDeps,
-  configured: Parameters<typeof applicationsOf<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, CompiledMutation>>[1],
+  configured: Parameters<typeof listApplications<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, CompiledMutation>>[1],
   request: MutatedRequest,
 ): Promise<void> {
   const { attributes, object } = request;
-  const applications = await applicationsOf(deps, configured, request);
+  const applications = await listApplications(deps, configured, request);
   if (applications.length === 0) return;
   const reinvocation = (attributes.rounds ?? new MutationRounds()).of("MutatingAdmissionPolicy");
   reinvocation.begin(object);
@@ -51,7 +51,7 @@ async function mutateAll(
 }
 
 type Applied = Awaited<
-  ReturnType<typeof applicationsOf<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, CompiledMutation>>
+  ReturnType<typeof listApplications<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, CompiledMutation>>
 >[number];
 
 /** Why a policy couldn't be applied. */
@@ -102,7 +102,9 @@ async function applyMutation(
   const { objectDefinition, definition } = attributes;
   const value = evaluatePatch(application.compiled, patch, await namesFor(deps, request, application));
   const view = objectDefinition ?? application.view;
-  return mutateInVersion(objectDefinition ?? definition, view, object, (versioned) => patched(patchType, view, versioned, value));
+  return mutateInVersion(objectDefinition ?? definition, view, object, (versioned) =>
+    applyMutationResult(patchType, view, versioned, value),
+  );
 }
 
 /** Creates an error with the message of the first problem and all problems as causes. Its code is always 403, as in upstream. */

@@ -7,8 +7,8 @@ import {
   type ValidatingAdmissionPolicyBinding,
 } from "@flotilla/api";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
-import { cacheOf, keyOf, keyPrefix } from "../../storage/keys.ts";
-import { viewsOf } from "../../storage/views.ts";
+import { getCache, getStorageKey, keyPrefix } from "../../storage/keys.ts";
+import { toServedEntries } from "../../storage/views.ts";
 import { requestNamespace } from "../matching/request.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 
@@ -32,7 +32,7 @@ export function paramDefinition(
  * found and the binding allows that. Then the policy doesn't apply.
  * @throws Error with upstream's message if the reference is invalid, or if no parameter was found and the binding forbids that.
  */
-export async function paramsOf(
+export async function findParams(
   store: EtcdStore,
   definition: ResourceDefinition | undefined,
   reference: ParamRef,
@@ -66,12 +66,12 @@ async function find(
   { name, selector }: NonNullable<ParamRef>,
   namespace: string,
 ): Promise<KubeObject[]> {
-  const cache = cacheOf({ store }, definition);
+  const cache = getCache({ store }, definition);
   if (name) {
-    const entry = cache.get(keyOf(definition, namespace, name));
-    return Array.from(await viewsOf(definition, entry ? [entry] : []), ({ object }) => object);
+    const entry = cache.get(getStorageKey(definition, namespace, name));
+    return Array.from(await toServedEntries(definition, entry ? [entry] : []), ({ object }) => object);
   }
   const matcher = labelSelectorMatcher(selector);
-  const all = await viewsOf(definition, [...cache.scan(keyPrefix(definition, namespace))]);
+  const all = await toServedEntries(definition, [...cache.scan(keyPrefix(definition, namespace))]);
   return Array.from(all, ({ object }) => object).filter(({ metadata }) => matcher.matches(metadata.labels));
 }

@@ -6,7 +6,7 @@ import { type PatchType, typeNameErrors } from "@flotilla/kube-cel";
  * Applies the result of a mutation's expression to an object, and returns the changed object.
  * @throws Error with upstream's message if the patch can't be applied, and ApiError if the result isn't a valid object of the kind.
  */
-export function patched(patchType: PatchType, definition: ResourceDefinition, object: KubeObject, value: Value): KubeObject {
+export function applyMutationResult(patchType: PatchType, definition: ResourceDefinition, object: KubeObject, value: Value): KubeObject {
   // This comes first, because it rejects values that are too large to visit.
   const json = toJson(value);
   const mismatches = typeNameErrors(value);

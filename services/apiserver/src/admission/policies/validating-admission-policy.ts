@@ -9,7 +9,7 @@ import { forbidden } from "../../request/errors.ts";
 import { cachedObjects } from "../../storage/cached.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
-import { applicationsOf, compiledOnce, namesFor, type PolicyDeps, type PolicyRequest } from "./applications.ts";
+import { compiledOnce, listApplications, namesFor, type PolicyDeps, type PolicyRequest } from "./applications.ts";
 import { type CompiledValidation, compileValidation } from "./compiled.ts";
 import { evaluatePolicy, type Failure } from "./evaluate.ts";
 
@@ -41,12 +41,12 @@ export function validatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
 
 async function validateAll(
   deps: PolicyDeps,
-  configured: Parameters<typeof applicationsOf<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>[1],
+  configured: Parameters<typeof listApplications<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>[1],
   request: PolicyRequest,
 ): Promise<void> {
   const decisions: Decision[] = [];
   const collected: AuditAnnotations = new Map();
-  for (const application of await applicationsOf(deps, configured, request)) {
+  for (const application of await listApplications(deps, configured, request)) {
     const { policy, binding } = application;
     const counted = (await failuresOf(deps, application, request, collected)).filter(
       ({ errored }) => !errored || policy.spec?.failurePolicy !== "Ignore",
@@ -61,7 +61,7 @@ async function validateAll(
 }
 
 type Applied = Awaited<
-  ReturnType<typeof applicationsOf<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>
+  ReturnType<typeof listApplications<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>
 >[number];
 
 async function failuresOf(deps: PolicyDeps, application: Applied, request: PolicyRequest, collected: AuditAnnotations): Promise<Failure[]> {

@@ -43,14 +43,14 @@ export async function admit(plugin: AdmissionPlugin, what: What, object?: object
 
 export const PODS = { resource: "pods" };
 
-export const podOf = (spec: object, metadata: object = {}) => ({
+export const buildPod = (spec: object, metadata: object = {}) => ({
   metadata: { name: "x", ...metadata },
   spec: { containers: [{ name: "c" }], ...spec },
 });
 
 /** Returns the spec of a new pod with what the plugin adds to it. */
 export async function filledPod(plugin: AdmissionPlugin, spec: object): Promise<Record<string, any>> {
-  const pod = podOf(spec);
+  const pod = buildPod(spec);
   const rejection = await admit(plugin, PODS, pod);
   if (rejection !== "") throw new Error(rejection);
   return pod.spec;

@@ -1,6 +1,6 @@
 /** Generates objects with one malformed field. Every schema field gets the values that clients commonly send by accident. */
 import { isObject } from "@flotilla/api";
-import { isSchemaUnion, JSON_SCHEMA, type StructType, structOf } from "@flotilla/api/schema/schema.ts";
+import { getStruct, isSchemaUnion, JSON_SCHEMA, type StructType } from "@flotilla/api/schema/schema.ts";
 
 export type Path = readonly (string | number)[];
 
@@ -18,7 +18,7 @@ export function* fieldPaths(type: StructType, seen: Set<StructType>, path: Path 
     const inner = field.ref ?? (isSchemaUnion(field.scalar) ? JSON_SCHEMA : undefined);
     if (inner === undefined) continue;
     const step: Path = { one: [], list: [0], map: ["k"], "map-of-lists": ["k", 0] }[field.container];
-    yield* fieldPaths(structOf(inner), seen, [...fieldPath, ...step]);
+    yield* fieldPaths(getStruct(inner), seen, [...fieldPath, ...step]);
   }
 }
 

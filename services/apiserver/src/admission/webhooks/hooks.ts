@@ -7,7 +7,7 @@ import {
 } from "@flotilla/api";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { type CacheReader, cachedNamespace, cachedObjects } from "../../storage/cached.ts";
-import { bindingsOf } from "../matching/environment.ts";
+import { buildBindings } from "../matching/environment.ts";
 import { MatchConditions, type Verdict } from "../matching/match-conditions.ts";
 import { isExempt, matchedView, namespaceMatches, objectMatches } from "../matching/rules.ts";
 import { toVersionedObjects, type VersionedObjects } from "../matching/versioned-objects.ts";
@@ -95,7 +95,7 @@ export function selects(
   const namespace = attributes.definition.namespaced ? cachedNamespace(deps.store, attributes.namespace) : undefined;
   if (!namespaceMatches(hook.namespaceSelector, attributes, namespace, object, old)) return undefined;
   return toVersionedObjects(attributes, view, object, old).then((versioned) => {
-    const verdict = hook.conditions.check(() => bindingsOf(deps.authorizer, attributes, versioned));
+    const verdict = hook.conditions.check(() => buildBindings(deps.authorizer, attributes, versioned));
     return verdict === "no match" ? undefined : { versioned, verdict };
   });
 }

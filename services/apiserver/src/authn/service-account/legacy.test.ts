@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { AuthenticationOutput } from "../authenticator.ts";
-import { signed, tokenFixture } from "./testing/fixture.ts";
+import { signToken, tokenFixture } from "./testing/fixture.ts";
 
 const CLAIM = "kubernetes.io/serviceaccount";
 const CLAIMS = {
@@ -18,7 +18,7 @@ const CLAIMS = {
  */
 async function use(secret: object, { account = {}, claims = {} }: { account?: object; claims?: object } = {}) {
   const { make, store, send, used } = tokenFixture();
-  const token = signed({ ...CLAIMS, ...claims });
+  const token = signToken({ ...CLAIMS, ...claims });
   const metadata = { name: "old", namespace: "ns", uid: "s2", ...secret };
   store.seed("secrets", { metadata, data: { token: Buffer.from(token).toString("base64") } });
   store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" }, ...account });

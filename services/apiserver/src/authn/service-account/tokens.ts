@@ -5,7 +5,7 @@ import type { User } from "../../request/call.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import type { AuthenticationOutput, TokenAuthenticator } from "../authenticator.ts";
 import { boundUser } from "./bound.ts";
-import { type Claims, claimsOf, LEGACY_ISSUER, type TokenSpec } from "./claims.ts";
+import { buildClaims, type Claims, LEGACY_ISSUER, type TokenSpec } from "./claims.ts";
 import { signingKey, type TokenKey, verifyingKey } from "./keys.ts";
 import { acceptLegacy, findLegacy } from "./legacy.ts";
 import type { TokenMetrics } from "./metrics.ts";
@@ -55,7 +55,7 @@ export class ServiceAccountTokens {
   /** Returns the token and its ID. @throws Error when no signing key is configured. */
   async issue(spec: TokenSpec): Promise<{ token: string; id: string }> {
     if (!this.signer) throw new Error("no --service-account-signing-key-file");
-    const claims = claimsOf(spec, this.issuer, this.deps.clock.now(), this.deps.random);
+    const claims = buildClaims(spec, this.issuer, this.deps.clock.now(), this.deps.random);
     const header = { alg: this.signer.algorithm, kid: this.signer.id };
     const token = await new CompactSign(Buffer.from(JSON.stringify(claims))).setProtectedHeader(header).sign(this.signer.key);
     return { token, id: claims.jti };

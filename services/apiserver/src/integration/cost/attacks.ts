@@ -1,5 +1,5 @@
 /** Inputs that were once expensive, or that random choices are unlikely to find. The fuzzer starts with these. */
-import { type Build, type Input, MEDIA, mapOf, nameOf, pump, type Request, times } from "./input.ts";
+import { type Build, buildMap, generateName, type Input, MEDIA, pump, type Request, times } from "./input.ts";
 import { THINGS } from "./measure.ts";
 
 const CONFIG_MAPS = "/api/v1/namespaces/ns/configmaps";
@@ -22,7 +22,7 @@ const nested = (depth: number, inner: unknown): unknown => (depth === 0 ? inner 
 const jsonPatch = (operations: unknown[]): Request[] => [post(THINGS, thing({})), patch(THINGS, MEDIA.jsonPatch, operations)];
 
 const list = (query: string): Request[] => [
-  ...times(200, (index) => post(CONFIG_MAPS, { metadata: { name: nameOf(index), labels: { a: "b" } } })),
+  ...times(200, (index) => post(CONFIG_MAPS, { metadata: { name: generateName(index), labels: { a: "b" } } })),
   { method: "GET", uri: `${CONFIG_MAPS}?${query.slice(0, 1_000_000)}` },
 ];
 
@@ -49,12 +49,12 @@ const ATTACKS: Record<string, Build> = {
   "YAML: billion laughs": () => yaml(`a0: &a0 []\n${times(30, (i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join("")}`),
   "YAML: aliases of a long string": (size) => yaml(`spec: {a: [&a ${pump("x", size / 2)}${pump(",*a", size / 2)}]}`),
   "YAML: flat list": (size) => yaml(`spec: {a: [${pump("1,", size)}]}`),
-  "YAML: block map": (size) => yaml(`spec:\n${times(size / 10, (i) => ` ${nameOf(i)}: 1\n`).join("")}`),
-  "YAML: nested merges": (size) => yaml(`spec: ${"{<<: ".repeat(150)}{${times(size / 6, nameOf)}}${"}".repeat(150)}`),
+  "YAML: block map": (size) => yaml(`spec:\n${times(size / 10, (i) => ` ${generateName(i)}: 1\n`).join("")}`),
+  "YAML: nested merges": (size) => yaml(`spec: ${"{<<: ".repeat(150)}{${times(size / 6, generateName)}}${"}".repeat(150)}`),
   "YAML: nested keys": (size) => yaml(`spec: ${"[".repeat(190)}${pump("1,", size)}${"]: 1".repeat(189)}]`),
   "YAML: duplicate keys": (size) => yaml(pump("a: 1\n", size)),
   "YAML: unindented brackets": (size) => yaml(pump("a: [\n]\n", size)),
-  "YAML: response for a large object": (size) => [{ ...post(THINGS, thing(mapOf(size / 10, () => 0))), accept: MEDIA.yaml }],
+  "YAML: response for a large object": (size) => [{ ...post(THINGS, thing(buildMap(size / 10, () => 0))), accept: MEDIA.yaml }],
   "YAML: response for a deep object": (size) => [
     {
       ...post(
@@ -73,29 +73,30 @@ const ATTACKS: Record<string, Build> = {
   "JSON: duplicates in a custom resource": (size) => [post(THINGS, `{"${pump("k", size / 2)}":{${pump('"a":1,', size / 2)}"a":1}}`)],
   "JSON: wrong types": (size) => [post(PODS, `{"metadata":{"finalizers":[${pump("1,", size)}1]}}`)],
   "JSON: empty containers": (size) => [post(PODS, pod({ containers: times(size / 3, () => ({})) }))],
-  "JSON: valid containers": (size) => [post(PODS, pod({ containers: times(size / 30, (i) => ({ name: nameOf(i), image: "i" })) }))],
-  "JSON: huge exponents": (size) => [post(PODS, pod({ overhead: mapOf(size / 17, (i) => `1e${i % 2 ? 100 : -9999}`) }))],
+  "JSON: valid containers": (size) => [post(PODS, pod({ containers: times(size / 30, (i) => ({ name: generateName(i), image: "i" })) }))],
+  "JSON: huge exponents": (size) => [post(PODS, pod({ overhead: buildMap(size / 17, (i) => `1e${i % 2 ? 100 : -9999}`) }))],
   "Pod: mounts and devices": (size) => {
     const volumeMounts = times(size / 70, (i) => ({ name: "a", mountPath: `/${i}` }));
-    const volumeDevices = times(size / 70, (i) => ({ name: nameOf(i), devicePath: `/d${i}` }));
+    const volumeDevices = times(size / 70, (i) => ({ name: generateName(i), devicePath: `/d${i}` }));
     return [post(PODS, pod({ containers: [{ name: "c", image: "i", volumeMounts, volumeDevices }] }))];
   },
   "Pod: update with many tolerations": (size) => {
-    const tolerations = times(size / 40, (i) => ({ key: nameOf(i) }));
+    const tolerations = times(size / 40, (i) => ({ key: generateName(i) }));
     return [post(PODS, pod({ tolerations })), patch(PODS, MEDIA.merge, { spec: { tolerations: tolerations.toReversed() } })];
   },
   "Pod: difference of an immutable field": (size) => {
-    const withArgs = (step: number) => pod({ containers: [{ name: "c", image: "i", args: times(size / 10, (i) => nameOf(i * step)) }] });
+    const withArgs = (step: number) =>
+      pod({ containers: [{ name: "c", image: "i", args: times(size / 10, (i) => generateName(i * step)) }] });
     return [post(PODS, withArgs(1)), patch(PODS, MEDIA.merge, withArgs(2))];
   },
-  "custom resource: many names": (size) => [post(THINGS, thing(mapOf(size / 10, () => 0)))],
+  "custom resource: many names": (size) => [post(THINGS, thing(buildMap(size / 10, () => 0)))],
   "custom resource: many names, deeply nested": (size) => [
     post(
       THINGS,
       thing(
         nested(
           900,
-          mapOf(size / 10, () => 0),
+          buildMap(size / 10, () => 0),
         ),
       ),
     ),
@@ -113,36 +114,37 @@ const ATTACKS: Record<string, Build> = {
       { op: "add", path: "/spec/a", value: times(size / 6, () => ({})) },
       ...times(Math.min(9_000, size / 100), () => ({ op: "add", path: "/spec/a/0", value: 0 })),
     ]),
-  "JSON patch: copies of copies": () => jsonPatch(times(40, (i) => ({ op: "copy", from: "/spec", path: `/spec/${nameOf(i)}` }))),
+  "JSON patch: copies of copies": () => jsonPatch(times(40, (i) => ({ op: "copy", from: "/spec", path: `/spec/${generateName(i)}` }))),
   "JSON patch: long pointer": (size) => jsonPatch([{ op: "add", path: pump("/", size) }]),
   "strategic patch: one item many times": (size) => [
     post(PODS, pod({})),
-    patch(PODS, MEDIA.strategic, { spec: { containers: times(size / 40, (i) => ({ name: "c", env: [{ name: nameOf(i) }] })) } }),
+    patch(PODS, MEDIA.strategic, { spec: { containers: times(size / 40, (i) => ({ name: "c", env: [{ name: generateName(i) }] })) } }),
   ],
   "strategic patch: error about a deep value": (size) => [
     post(PODS, pod({})),
     patch(PODS, MEDIA.strategic, { $patch: "x", a: nested(900, pump("x", size)) }),
   ],
   "apply: conflicts below a long key": (size) =>
-    [0, 1].map((value) => patch(THINGS, MEDIA.apply, thing({ [pump("k", size / 4)]: mapOf(size / 40, () => value) }), `m${value}`)),
-  "apply: replaces all names": (size) => ["a", "b"].map((key) => patch(THINGS, MEDIA.apply, thing({ [key]: mapOf(size / 10, () => 0) }))),
+    [0, 1].map((value) => patch(THINGS, MEDIA.apply, thing({ [pump("k", size / 4)]: buildMap(size / 40, () => value) }), `m${value}`)),
+  "apply: replaces all names": (size) =>
+    ["a", "b"].map((key) => patch(THINGS, MEDIA.apply, thing({ [key]: buildMap(size / 10, () => 0) }))),
   "apply: many managers": (size) => {
     const entry = { operation: "Apply", apiVersion: THING.apiVersion, fieldsType: "FieldsV1" };
-    const managedFields = times(size / 300, (i) => ({ ...entry, manager: nameOf(i), fieldsV1: { "f:spec": { [`f:o${i}`]: {} } } }));
+    const managedFields = times(size / 300, (i) => ({ ...entry, manager: generateName(i), fieldsV1: { "f:spec": { [`f:o${i}`]: {} } } }));
     return [
       post(THINGS, { ...THING, metadata: { ...metadata, managedFields } }),
       patch(THINGS, MEDIA.apply, thing({ a: 1 })),
-      patch(THINGS, MEDIA.apply, thing(mapOf(size / 20, () => 0))),
+      patch(THINGS, MEDIA.apply, thing(buildMap(size / 20, () => 0))),
     ];
   },
   "label selector: many requirements": (size) => list(`labelSelector=${pump("!b,", size)}a`),
-  "label selector: many values": (size) => list(`labelSelector=a+in+(${times(size / 6, nameOf)})`),
+  "label selector: many values": (size) => list(`labelSelector=a+in+(${times(size / 6, generateName)})`),
   "field selector: many terms": (size) => list(`fieldSelector=${pump("metadata.name!=,", size)}`),
   "CEL: many syntax errors": (size) => rule(pump("#", Math.min(size, 99_000))),
   "CEL: many type errors": (size) => rule(`[${pump("x,", Math.min(size, 99_000))}x]`),
   "CEL: trim": (size) => [post(THINGS, { ...THING, checked: { text: `x${pump(" ", size)}x` } })],
   "CEL: equal sets": (size) => {
-    const checked = { set: times(size / 8, nameOf) };
+    const checked = { set: times(size / 8, generateName) };
     return [post(THINGS, { ...THING, checked }), patch(THINGS, MEDIA.merge, { checked })];
   },
   "CEL: size in a loop": (size) => rule("lists.range(50000).all(i, self.size() > 0)", pump("x", size)),
@@ -172,12 +174,12 @@ const ATTACKS: Record<string, Build> = {
     return crd({ properties: { a: { type: "string", pattern: "1[01]{1000}[xy]", default: text } } });
   },
   "CRD: large pattern": (size) => crd({ properties: { a: { type: "string", pattern: pump("a{1000}", size) } } }),
-  "CRD: many patterns": (size) => crd({ properties: mapOf(size / 50, (i) => ({ type: "string", pattern: `${i}.{1000}` })) }),
-  "CRD: many properties": (size) => crd({ properties: mapOf(size / 26, () => ({ type: "string" })) }),
+  "CRD: many patterns": (size) => crd({ properties: buildMap(size / 50, (i) => ({ type: "string", pattern: `${i}.{1000}` })) }),
+  "CRD: many properties": (size) => crd({ properties: buildMap(size / 26, () => ({ type: "string" })) }),
   "CRD: many rules": (size) => crd({ "x-kubernetes-validations": times(size / 20, (i) => ({ rule: `${i} > 0` })) }),
   "CRD: many costly defaults": (size) => {
     const rules = [{ rule: "lists.range(100000).all(i, i >= 0)" }];
-    return crd({ properties: mapOf(size / 120, () => ({ type: "string", default: "", "x-kubernetes-validations": rules })) });
+    return crd({ properties: buildMap(size / 120, () => ({ type: "string", default: "", "x-kubernetes-validations": rules })) });
   },
 };
 

@@ -3,13 +3,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { readJson } from "@flotilla/base";
 import { measure } from "./measure.ts";
-import { inputOf, search } from "./search.ts";
+import { getInput, search } from "./search.ts";
 
 const memoryMb = (field: string): number =>
   Math.round(Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync("/proc/self/status", "utf8"))![1]) / 1024);
 
 async function measureWithMemory(id: string, sizeBytes: number): Promise<object> {
-  const input = inputOf(id);
+  const input = getInput(id);
   // Warm up the JIT, as in a running server.
   await measure(input, 16 * 1024);
   let beforeMb = 0;

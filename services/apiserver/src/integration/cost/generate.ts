@@ -1,11 +1,11 @@
 /** Generates seeded random inputs: repeated syntax fragments, and objects of every kind in which one or two fields are huge. */
 import { readFileSync } from "node:fs";
 import { builtinDefinitions, encodeProtobuf, groupVersion, type ResourceDefinition } from "@flotilla/api";
-import { type Field, type StructType, structOf } from "@flotilla/api/schema/schema.ts";
+import { type Field, getStruct, type StructType } from "@flotilla/api/schema/schema.ts";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { parseAllDocuments } from "yaml";
 import { type Path, withValueAt } from "../../admission/testing/malformed-values.ts";
-import { type Input, MEDIA, mapOf, nameOf, pump, type Request, times } from "./input.ts";
+import { buildMap, generateName, type Input, MEDIA, pump, type Request, times } from "./input.ts";
 import { THINGS } from "./measure.ts";
 
 const pick = <T>(random: Random, choices: readonly T[]): T => choices[randomInt(random, choices.length)]!;
@@ -52,7 +52,7 @@ function* sitesOf(def: ResourceDefinition, type: StructType, seen: Set<StructTyp
     if (field.featureDisabled) continue;
     yield { def, path: [...path, field.json], field };
     const step: Path = { one: [], list: [0], map: ["k"], "map-of-lists": ["k", 0] }[field.container];
-    if (field.ref !== undefined) yield* sitesOf(def, structOf(field.ref), seen, [...path, field.json, ...step]);
+    if (field.ref !== undefined) yield* sitesOf(def, getStruct(field.ref), seen, [...path, field.json, ...step]);
   }
 }
 
@@ -63,7 +63,7 @@ const SITES = ((): Site[] => {
     .all()
     .filter(({ storage, verbs }) => storage && verbs.includes("create"));
   const ordered = [...stored.filter(({ kind }) => kind === "Pod"), ...stored];
-  return ordered.flatMap((def) => [...sitesOf(def, structOf(def.schema), seen)]);
+  return ordered.flatMap((def) => [...sitesOf(def, getStruct(def.schema), seen)]);
 })();
 const COLLECTIONS = SITES.filter(({ field }) => field.container !== "one");
 const STRINGS = SITES.filter(({ field }) => field.container === "one" && (field.scalar === "string" || field.scalar === "bytes"));
@@ -71,9 +71,9 @@ const STRINGS = SITES.filter(({ field }) => field.container === "one" && (field.
 const STRING_UNITS = ["a", "1", " ", "a.", "a-", "/", "../", "1,", "*", "$(", "<", "\n", ":", "é"];
 const ITEM_STRINGS: Record<string, (index: number) => string> = {
   same: () => "a",
-  distinct: nameOf,
-  paths: (index) => `/${nameOf(index)}`,
-  domains: (index) => `a.io/${nameOf(index)}`,
+  distinct: generateName,
+  paths: (index) => `/${generateName(index)}`,
+  domains: (index) => `a.io/${generateName(index)}`,
   addresses: (index) => `10.${index >> 16}.${(index >> 8) & 255}.${index & 255}`,
 };
 
@@ -84,7 +84,7 @@ function itemOf(field: Field, text: string, index: number, include: (field: Fiel
     return field.scalar === "bool" ? true : field.scalar === "quantity" ? "1" : field.scalar === "bytes" ? "" : text;
   }
   const item: Record<string, unknown> = {};
-  for (const inner of structOf(field.ref).fields.values()) {
+  for (const inner of getStruct(field.ref).fields.values()) {
     if (depth > 2 || inner.scalar?.includes("time") || inner.container.startsWith("map")) continue;
     if (inner.optional && inner.json !== "name" && !include(inner)) continue;
     const value = itemOf(inner, text, index, include, depth + 1);
@@ -106,7 +106,7 @@ function filler(random: Random, { field, path }: Site, strings: string): { name:
   const entry = (index: number) => (field.container === "map" ? item(index) : [item(index)]);
   return {
     name: `${path.join(".")} = ${JSON.stringify(item(1)).slice(0, 100)}…`,
-    fill: (size) => (field.container === "list" ? times(size / itemBytes, item) : mapOf(size / (itemBytes + 10), entry)),
+    fill: (size) => (field.container === "list" ? times(size / itemBytes, item) : buildMap(size / (itemBytes + 10), entry)),
   };
 }
 

@@ -30,10 +30,10 @@ export const times = <T>(count: number, make: (index: number) => T): T[] =>
   Array.from({ length: Math.max(1, Math.floor(count)) }, (_, index) => make(index));
 
 /** Returns a short name that is valid almost everywhere, and different for each index. */
-export const nameOf = (index: number): string => `k${index.toString(36)}`;
+export const generateName = (index: number): string => `k${index.toString(36)}`;
 
-export const mapOf = (count: number, value: (index: number) => unknown): Record<string, unknown> =>
-  Object.fromEntries(times(count, (index) => [nameOf(index), value(index)]));
+export const buildMap = (count: number, value: (index: number) => unknown): Record<string, unknown> =>
+  Object.fromEntries(times(count, (index) => [generateName(index), value(index)]));
 
 /** Repeats the unit until it has about this size. */
 export const pump = (unit: string, sizeBytes: number): string => unit.repeat(Math.max(1, sizeBytes / unit.length));

@@ -9,7 +9,7 @@ import { withExpressionChecks } from "../../admission/policies/expression-check.
 import { compileRules } from "../../extensions/rules.ts";
 import { withRuleChecks } from "../../extensions/schema-check.ts";
 import { render, renderStatus } from "../../http/render.ts";
-import { statusOf, warningHeaders } from "../../http/respond.ts";
+import { toStatus, warningHeaders } from "../../http/respond.ts";
 import type { ServerContext } from "../../registry/context.ts";
 import { dispatch } from "../../registry/dispatch.ts";
 import { serverFixture } from "../../registry/testing/fixture.ts";
@@ -101,7 +101,7 @@ async function serve(ctx: ServerContext, request: Request, body: Uint8Array): Pr
   } catch (error) {
     let isBug = error instanceof RangeError;
     const log: Logger = { ...silentLogger, error: () => void (isBug = true) };
-    const status = statusOf(error, log);
+    const status = toStatus(error, log);
     renderStatus(status, undefined);
     return { code: status.code, ...(isBug ? { bug: (error as Error).stack!.slice(0, 500) } : {}) };
   } finally {

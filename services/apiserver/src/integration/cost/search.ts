@@ -18,11 +18,11 @@ export interface Plan {
 /** What an input costs at one size. */
 export interface Finding extends Cost {
   name: string;
-  /** Identifies the input for `inputOf`. */
+  /** Identifies the input for `getInput`. */
   id: string;
 }
 
-export const inputOf = (id: string): Input => attacks.find(({ name }) => name === id) ?? generate(Number(id));
+export const getInput = (id: string): Input => attacks.find(({ name }) => name === id) ?? generate(Number(id));
 
 /** Returns a finding for each input and round. */
 export async function search({ firstSeed, count, sizesBytes }: Plan): Promise<Finding[]> {
@@ -31,7 +31,7 @@ export async function search({ firstSeed, count, sizesBytes }: Plan): Promise<Fi
   for (const sizeBytes of sizesBytes) {
     const round: Finding[] = [];
     for (const id of ids) {
-      const input = inputOf(id);
+      const input = getInput(id);
       round.push({ id, name: input.name, ...(await measure(input, sizeBytes)) });
     }
     findings.push(...round);

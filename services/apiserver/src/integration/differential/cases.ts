@@ -41,7 +41,7 @@ export interface Case {
 }
 
 /** Returns only the fields of a Case. Files may contain additional ones. */
-export const caseOf = ({ create, changes = [], limited, dryRun }: Partial<Case> & Pick<Case, "create">): Case => ({
+export const pickCaseFields = ({ create, changes = [], limited, dryRun }: Partial<Case> & Pick<Case, "create">): Case => ({
   create,
   changes,
   ...(limited ? { limited } : {}),
@@ -100,13 +100,13 @@ function fields({ body }: ApiResponse): string {
 const withName = (body: unknown, name: string): unknown => JSON.parse(JSON.stringify(body).replaceAll("<name>", name));
 
 /** Returns the URLs of the object with this name and of all its copies. */
-export function urlsOf({ changes, limited }: Case, resource: Resource, name: string): string[] {
+export function getUrls({ changes, limited }: Case, resource: Resource, name: string): string[] {
   const { path } = limited ? inLimits(resource) : resource;
   return [...new Set(["", ...changes.map(({ copy = "" }) => copy)])].map((copy) => `${path}/${name}${copy}`);
 }
 
 /** Returns the requests of a case for an object with this name. */
-export function stepsOf({ create, changes, limited, dryRun }: Case, resource: Resource, name: string): Step[] {
+export function buildSteps({ create, changes, limited, dryRun }: Case, resource: Resource, name: string): Step[] {
   if (dryRun) return [{ method: "POST", path: `${resource.path}?dryRun=All`, body: create }];
   const home = limited ? inLimits(resource) : resource;
   const named = (object: unknown, own: string) => {

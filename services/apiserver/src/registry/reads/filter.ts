@@ -24,7 +24,7 @@ export interface Filter {
 }
 
 /** @throws ApiError BadRequest if a selector can't be parsed */
-export function filterOf(def: ResourceDefinition, namespace: string, name: string, query: URLSearchParams): Filter {
+export function createFilter(def: ResourceDefinition, namespace: string, name: string, query: URLSearchParams): Filter {
   const labels: LabelMatcher = parseLabelSelector(query.get("labelSelector") ?? "");
   const fields: FieldMatcher = parseFieldSelector(def, query.get("fieldSelector") ?? "");
   if (name !== "" && !fields.empty && fields.exact("metadata.name") !== name) {
@@ -56,7 +56,7 @@ function lookupOf(def: ResourceDefinition, labels: LabelMatcher, fields: FieldMa
 }
 
 /** Returns the cached objects that may match, in the order of their keys, from the first one after the key `after`. */
-export function candidatesOf(cache: WatchCache, { key, lookup, prefix }: Filter, after = ""): Iterable<Entry> {
+export function findCandidates(cache: WatchCache, { key, lookup, prefix }: Filter, after = ""): Iterable<Entry> {
   if (key === undefined) return lookup ? cache.lookUp(lookup, prefix, after) : cache.scan(prefix, after);
   const entry = key > after && cache.get(key);
   return entry ? [entry] : [];

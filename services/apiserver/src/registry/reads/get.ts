@@ -3,8 +3,8 @@ import type { Call } from "../../request/call.ts";
 import { notFound } from "../../request/errors.ts";
 import { entryReply, type Reply } from "../../request/reply.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { cacheOf, keyOf } from "../../storage/keys.ts";
-import { viewOf } from "../../storage/views.ts";
+import { getCache, getStorageKey } from "../../storage/keys.ts";
+import { toServedEntry } from "../../storage/views.ts";
 import type { ServerContext } from "../context.ts";
 import { parseRevision } from "./revision.ts";
 
@@ -28,7 +28,7 @@ export async function getEntry(
   const revision = parseRevision(resourceVersion);
   if (revision === undefined) await ctx.store.waitUntilFresh();
   else if (revision > 0) await ctx.store.waitForRevision(revision);
-  const entry = cacheOf(ctx, def).get(keyOf(def, namespace, name));
+  const entry = getCache(ctx, def).get(getStorageKey(def, namespace, name));
   if (!entry) throw notFound(def, name);
-  return viewOf(def, entry);
+  return toServedEntry(def, entry);
 }

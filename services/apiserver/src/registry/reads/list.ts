@@ -2,12 +2,12 @@ import { type ApiError, apiError, FieldErrors, isApiError, type ResourceDefiniti
 import type { Call } from "../../request/call.ts";
 import type { ListMetadata, Reply } from "../../request/reply.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { cacheOf } from "../../storage/keys.ts";
-import { viewsOf } from "../../storage/views.ts";
+import { getCache } from "../../storage/keys.ts";
+import { toServedEntries } from "../../storage/views.ts";
 import type { ServerContext } from "../context.ts";
-import { integerOf, invalidOptions } from "../options.ts";
+import { invalidOptions, readInteger } from "../options.ts";
 import { decodeContinue, encodeContinue, LATEST } from "./continue-token.ts";
-import { candidatesOf, type Filter, filterOf } from "./filter.ts";
+import { createFilter, type Filter, findCandidates } from "./filter.ts";
 import { parseRevision } from "./revision.ts";
 
 /** Minimum page size for etcd reads. With a selective filter, smaller pages would cost one request per match. */
@@ -23,9 +23,9 @@ interface Plan {
 }
 
 export async function list(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Extract<Reply, { type: "list" }>> {
-  const filter = filterOf(def, call.info.namespace, "", call.query);
+  const filter = createFilter(def, call.info.namespace, "", call.query);
   const plan = await planOf(ctx, def, call.query, filter);
-  const cache = cacheOf(ctx, def);
+  const cache = getCache(ctx, def);
   // The cache can also serve a past revision, if no object of this resource has changed since.
   const isCached = () => !plan.exact || (plan.revision >= cache.lastRevision && plan.revision <= ctx.store.revision);
   const read = async () => {
@@ -60,8 +60,8 @@ function tooOld(filter: Filter, plan: Plan): ApiError {
 }
 
 async function planOf(ctx: ServerContext, def: ResourceDefinition, query: URLSearchParams, filter: Filter): Promise<Plan> {
-  const limit = integerOf(query, "limit") ?? 0;
-  integerOf(query, "timeoutSeconds");
+  const limit = readInteger(query, "limit") ?? 0;
+  readInteger(query, "timeoutSeconds");
   const match = query.get("resourceVersionMatch") ?? "";
   const token = query.get("continue");
   checkMatch(query, match);
@@ -108,15 +108,15 @@ interface Page {
  * revision, even if a webhook then takes long to convert them.
  */
 async function cachePage(ctx: ServerContext, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
-  const cache = cacheOf(ctx, def);
-  const stored = candidatesOf(cache, filter, plan.after);
+  const cache = getCache(ctx, def);
+  const stored = findCandidates(cache, filter, plan.after);
   if (filter.empty) {
     // Without selectors, only the objects of the page need to be converted.
     const page = choosePage(stored, filter, plan);
     const remaining = page.more ? cache.count(filter.prefix, page.last) : 0;
-    return { ...page, remaining, entries: [...(await viewsOf(def, page.entries))] };
+    return { ...page, remaining, entries: [...(await toServedEntries(def, page.entries))] };
   }
-  const views = viewsOf(def, stored);
+  const views = toServedEntries(def, stored);
   return choosePage(views instanceof Promise ? await views : views, filter, plan);
 }
 
@@ -139,7 +139,7 @@ async function etcdPage(ctx: ServerContext, def: ResourceDefinition, filter: Fil
   for (;;) {
     const size = plan.limit > 0 ? Math.max(plan.limit - entries.length, filter.empty ? 1 : MIN_ETCD_PAGE) : MIN_ETCD_PAGE;
     const page = await ctx.store.readPage(filter.prefix, after, size, plan.revision);
-    const views = [...(await viewsOf(def, page.entries))];
+    const views = [...(await toServedEntries(def, page.entries))];
     for (const [index, entry] of views.entries()) {
       after = entry.key;
       if (filter.matches(entry)) entries.push(entry);

@@ -1,6 +1,6 @@
 import type { ResourceDefinition } from "@flotilla/api";
 import type { Entry } from "../../storage/entry.ts";
-import { viewsOf } from "../../storage/views.ts";
+import { toServedEntries } from "../../storage/views.ts";
 
 /** Maximum number of changes queued for conversion. Beyond that the watch is closed, and its client resumes from its last event. */
 const MAX_WAITING = 10_000;
@@ -45,7 +45,7 @@ export class ViewQueue {
       this.waiting.push({ entries: [...entries], run });
       return;
     }
-    const views = viewsOf(this.def, entries);
+    const views = toServedEntries(this.def, entries);
     if (!(views instanceof Promise)) return run(views);
     this.converting = true;
     // If the webhook fails, `converting` stays true, so nothing that comes later is sent.
@@ -58,7 +58,7 @@ export class ViewQueue {
     while (this.waiting.length > 0) {
       const steps = this.waiting.splice(0);
       const all = steps.flatMap(({ entries }) => entries);
-      const views = [...(await viewsOf(this.def, all))];
+      const views = [...(await toServedEntries(this.def, all))];
       let at = 0;
       for (const step of steps) step.run(views.slice(at, (at += step.entries.length)));
       this.watch.flush();

@@ -4,12 +4,12 @@ import type { Call } from "../../request/call.ts";
 import type { EventType, Reply, WatchSink } from "../../request/reply.ts";
 import { isTrue } from "../../request/request-info.ts";
 import { type Entry, entryAt } from "../../storage/entry.ts";
-import { cacheOf, storageName } from "../../storage/keys.ts";
+import { getCache, storageName } from "../../storage/keys.ts";
 import type { Scope } from "../../storage/listeners.ts";
 import type { Change } from "../../storage/watch-cache.ts";
 import type { ServerContext } from "../context.ts";
-import { integerOf, invalidOptions } from "../options.ts";
-import { candidatesOf, type Filter, filterOf } from "./filter.ts";
+import { invalidOptions, readInteger } from "../options.ts";
+import { createFilter, type Filter, findCandidates } from "./filter.ts";
 import { parseRevision } from "./revision.ts";
 import { ViewQueue } from "./view-queue.ts";
 
@@ -33,11 +33,11 @@ export async function watch(ctx: ServerContext, call: Call, def: ResourceDefinit
 async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Plan> {
   const { query } = call;
   const sendInitial = query.get("sendInitialEvents");
-  const seconds = integerOf(query, "timeoutSeconds") ?? 0;
-  integerOf(query, "limit");
+  const seconds = readInteger(query, "timeoutSeconds") ?? 0;
+  readInteger(query, "limit");
   checkMatch(query, sendInitial);
   const revision = parseRevision(query.get("resourceVersion"));
-  const filter = filterOf(def, call.info.namespace, call.info.name, query);
+  const filter = createFilter(def, call.info.namespace, call.info.name, query);
   if (revision === undefined) await ctx.store.waitUntilFresh();
   else if (revision > 0 && isTrue(sendInitial)) await ctx.store.waitForRevision(revision);
   const initial = sendInitial !== null ? isTrue(sendInitial) : !revision;
@@ -69,7 +69,7 @@ function checkMatch(query: URLSearchParams, sendInitial: string | null): void {
  * Backfills older changes from etcd if a watch starts before the cached history. If they were compacted, the watch fails when it starts.
  */
 async function backfillHistory(ctx: ServerContext, def: ResourceDefinition, revision: number): Promise<void> {
-  if (revision >= cacheOf(ctx, def).forgottenRevision) return;
+  if (revision >= getCache(ctx, def).forgottenRevision) return;
   try {
     await ctx.store.backfillHistory(storageName(def), revision);
   } catch (error) {
@@ -79,7 +79,7 @@ async function backfillHistory(ctx: ServerContext, def: ResourceDefinition, revi
 
 /** Serves a client's watch. The client receives each matching change exactly once and in order, or else the watch is closed. */
 function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sink: WatchSink): () => void {
-  const cache = cacheOf(ctx, def);
+  const cache = getCache(ctx, def);
   const timers: Timer[] = [];
   let unsubscribe = () => {};
   let unsubscribeRetired = () => {};
@@ -137,7 +137,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     });
     if (plan.initial) {
       from = ctx.store.revision;
-      views.add(candidatesOf(cache, plan.filter), (present) => {
+      views.add(findCandidates(cache, plan.filter), (present) => {
         if (stopped) return;
         for (const entry of present) if (plan.filter.matches(entry)) sink.event("ADDED", entry);
         if (plan.bookmarks) sink.bookmark(from, true);

@@ -2,7 +2,7 @@ import type { ResourceDefinition } from "@flotilla/api";
 import { conflict, MODIFIED, notFound } from "../../request/errors.ts";
 import { type Attempt, compareAndSwap as swapKey } from "../../storage/compare-and-swap.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { keyOf } from "../../storage/keys.ts";
+import { getStorageKey } from "../../storage/keys.ts";
 import type { ServerContext } from "../context.ts";
 
 /**
@@ -20,5 +20,5 @@ export function compareAndSwap<T>(
     if (!stored) throw notFound(def, name);
     return attempt(stored);
   };
-  return swapKey(store, keyOf(def, namespace, name), change, () => conflict(def, name, MODIFIED));
+  return swapKey(store, getStorageKey(def, namespace, name), change, () => conflict(def, name, MODIFIED));
 }

@@ -20,20 +20,20 @@ import {
 } from "@flotilla/api";
 import { admissionAttributes } from "../../admission/attributes.ts";
 import { type Reservation, reserving } from "../../admission/reservation.ts";
-import { attributesOf } from "../../authz/attributes.ts";
+import { buildAttributes } from "../../authz/attributes.ts";
 import type { Call } from "../../request/call.ts";
 import { accessDenied, alreadyExists, methodNotAllowed } from "../../request/errors.ts";
 import { entryReply, type Reply } from "../../request/reply.ts";
-import { hookOf } from "../../storage/hooks.ts";
-import { cacheOf, keyOf } from "../../storage/keys.ts";
-import { viewOf } from "../../storage/views.ts";
+import { findHook } from "../../storage/hooks.ts";
+import { getCache, getStorageKey } from "../../storage/keys.ts";
+import { toServedEntry } from "../../storage/views.ts";
 import { type ServerContext, writeContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { pacer } from "../pacer.ts";
 import { dedupOwners } from "./owners.ts";
 import { recordTrace } from "./trace-context.ts";
 import { writeObject } from "./transaction.ts";
-import { validated, withLimitedRegexes } from "./validated.ts";
+import { runValidation, withLimitedRegexes } from "./validated.ts";
 
 /** How many generated names are tried when others already have them (upstream since 1.30). */
 const MAX_GENERATED_NAMES = 8;
@@ -43,7 +43,7 @@ export async function create(ctx: ServerContext, call: Call, def: ResourceDefini
   const options = writeOptions(call);
   const body = await call.body();
   const pace = pacer(ctx.clock);
-  const decoded = decodeBody(def, body, decodeOptionsOf(call, options));
+  const decoded = decodeBody(def, body, getDecodeOptions(call, options));
   call.warnings.push(...decoded.warnings);
   // This comes first, because it adds the metadata that a custom resource may lack.
   checkIdentity(def, decoded.object, { namespace: call.info.namespace });
@@ -52,7 +52,7 @@ export async function create(ctx: ServerContext, call: Call, def: ResourceDefini
   return createObject(ctx, call, def, decoded, options);
 }
 
-export function decodeOptionsOf(call: Call, options: WriteOptions) {
+export function getDecodeOptions(call: Call, options: WriteOptions) {
   return { ...(call.contentType ? { contentType: call.contentType } : {}), fieldValidation: options.fieldValidation };
 }
 
@@ -62,7 +62,7 @@ export function decodeOptionsOf(call: Call, options: WriteOptions) {
  */
 export function createInstead(...[ctx, call, def, decoded, options]: Parameters<typeof createObject>): Promise<Reply> {
   const info = { ...call.info, verb: "create" };
-  const decision = ctx.authorizer.authorize(attributesOf(call.user, info, call.query));
+  const decision = ctx.authorizer.authorize(buildAttributes(call.user, info, call.query));
   if (!decision.allowed) throw accessDenied(call.user, info, decision.reason);
   checkVersion(decoded.object.metadata);
   // The client may still have the resourceVersion of an object that has since been deleted. A dry run echoes it, as in upstream.
@@ -127,7 +127,7 @@ async function createOnce(
   await pace();
   dedupOwners(object, call.warnings, true);
   const validate = () => withLimitedRegexes(() => beforeCreate(def, object, context));
-  const draft = await validated(ctx, def, object, undefined, attributes, validate);
+  const draft = await runValidation(ctx, def, object, undefined, attributes, validate);
   await pace();
   await ctx.admission.validate(
     { ...attributes, name: object.metadata.name!, wasNameless: attributes.name === "" },
@@ -136,21 +136,22 @@ async function createOnce(
   );
   await pace();
   if (options.dryRun) {
-    if (cacheOf(ctx, def).get(keyOf(def, object.metadata.namespace ?? "", object.metadata.name!))) throw existsError(ctx, def, object);
-    await hookOf(ctx.hooks, def)?.beforeDryRun?.(object, undefined);
+    if (getCache(ctx, def).get(getStorageKey(def, object.metadata.namespace ?? "", object.metadata.name!)))
+      throw existsError(ctx, def, object);
+    await findHook(ctx.hooks, def)?.beforeDryRun?.(object, undefined);
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
   requireNoVersion(object.metadata);
   recordTrace(ctx, def, object);
   const result = await writeObject(ctx, def, object, { reservation, mayDropManagers: !options.applied, draft });
   if (!result.ok) throw existsError(ctx, def, object);
-  return entryReply(201, def, await viewOf(def, result.entry));
+  return entryReply(201, def, await toServedEntry(def, result.entry));
 }
 
 function existsError(ctx: ServerContext, def: ResourceDefinition, { metadata }: KubeObject): ApiError {
   const name = metadata.name!;
   const error = alreadyExists(def, name);
-  if (cacheOf(ctx, def).get(keyOf(def, metadata.namespace ?? "", name))?.object.metadata.deletionTimestamp)
+  if (getCache(ctx, def).get(getStorageKey(def, metadata.namespace ?? "", name))?.object.metadata.deletionTimestamp)
     error.status.message = `object is being deleted: ${error.status.message}`;
   return error;
 }

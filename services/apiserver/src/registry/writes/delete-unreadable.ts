@@ -1,9 +1,9 @@
 import { type DeleteOptionsBody, FieldErrors, invalidError, type ResourceDefinition } from "@flotilla/api";
-import { checkOf } from "../../authz/attributes.ts";
+import { buildCheckAttributes } from "../../authz/attributes.ts";
 import type { Call } from "../../request/call.ts";
 import { forbidden } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
-import { cacheOf, keyOf } from "../../storage/keys.ts";
+import { getCache, getStorageKey } from "../../storage/keys.ts";
 import type { ServerContext } from "../context.ts";
 
 export const IGNORE_READ_ERROR = "ignoreStoreReadErrorWithClusterBreakingPotential";
@@ -27,10 +27,10 @@ export async function removeUnreadable(ctx: ServerContext, call: Call, def: Reso
   const { namespace, name } = call.info;
   call.annotations["apiserver.k8s.io/unsafe-delete-ignore-read-error"] = "";
   const { group, resource } = def;
-  const decision = ctx.authorizer.authorize(checkOf(call.user, VERB, { group, resource, namespace, name }));
+  const decision = ctx.authorizer.authorize(buildCheckAttributes(call.user, VERB, { group, resource, namespace, name }));
   if (!decision.allowed) throw forbidden(def, name, `not permitted to do ${JSON.stringify(VERB)}, reason: ${decision.reason}`);
   await ctx.store.waitUntilFresh();
-  const value = cacheOf(ctx, def).unreadableValues.get(keyOf(def, namespace, name));
+  const value = getCache(ctx, def).unreadableValues.get(getStorageKey(def, namespace, name));
   if (!value) {
     const errors = new FieldErrors();
     errors.invalid(IGNORE_READ_ERROR, true, "is exclusively used to delete corrupt object(s), try again by removing this option");

@@ -13,9 +13,9 @@ import type { Call } from "../../request/call.ts";
 import { methodNotAllowed } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
 import { isTrue } from "../../request/request-info.ts";
-import { storedBytes, viewOf } from "../../storage/views.ts";
+import { storedBytes, toServedEntry } from "../../storage/views.ts";
 import { type ServerContext, writeContext } from "../context.ts";
-import { checkDryRun, integerOf, invalidOptions } from "../options.ts";
+import { checkDryRun, invalidOptions, readInteger } from "../options.ts";
 import { list } from "../reads/list.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
 import { checkIgnoreReadError, IGNORE_READ_ERROR, removeUnreadable } from "./delete-unreadable.ts";
@@ -88,7 +88,7 @@ const optionsInBody = (body: Uint8Array, contentType: string | undefined): Delet
   decodeAs(DELETE_OPTIONS, body, contentType ? { contentType } : {}).object as DeleteOptionsBody;
 
 function optionsInQuery(query: URLSearchParams): DeleteOptionsBody {
-  const graceSeconds = integerOf(query, "gracePeriodSeconds");
+  const graceSeconds = readInteger(query, "gracePeriodSeconds");
   const policy = query.get("propagationPolicy");
   const orphan = query.get("orphanDependents");
   const ignore = query.get(IGNORE_READ_ERROR);
@@ -135,7 +135,7 @@ export async function deleteObject(
       return ctx.admission.validate({ ...attributes, deleteOptions: options }, undefined, live);
     });
   return compareAndSwap<Deletion>(ctx, def, namespace, name, async (stored) => {
-    const live = (await viewOf(def, stored)).object;
+    const live = (await toServedEntry(def, stored)).object;
     const { action, object } = beforeDelete(def, live, options, writeContext(ctx, namespace, call));
     // Upstream skips admission during a grace period. But the response contains the object, which a kubelet may only see if it is its own.
     await admit(live);
@@ -145,7 +145,7 @@ export async function deleteObject(
     if (action === "mark" || skipsGracePeriod(def, live, object)) {
       const marked = await ctx.store.swap(stored.key, stored.revision, await storedBytes(def, object), stored.lease);
       if (!marked.ok) return { newer: marked.current };
-      if (action === "mark") return { result: { object: (await viewOf(def, marked.entry)).object, removed: false } };
+      if (action === "mark") return { result: { object: (await toServedEntry(def, marked.entry)).object, removed: false } };
       entry = marked.entry;
     }
     const removed = await removeObject(ctx, def, entry, live);

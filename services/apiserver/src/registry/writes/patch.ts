@@ -14,7 +14,7 @@ import { beforeFirst } from "@flotilla/base";
 import type { Call } from "../../request/call.ts";
 import { conflict, methodNotAllowed } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
-import { cacheOf, keyOf } from "../../storage/keys.ts";
+import { getCache, getStorageKey } from "../../storage/keys.ts";
 import type { ServerContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { pacer } from "../pacer.ts";
@@ -34,7 +34,7 @@ export async function patch(ctx: ServerContext, call: Call, def: ResourceDefinit
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const contentType = mediaType(call.contentType);
   if (contentType === APPLY) return apply(ctx, call, def, writeOptions(call, true));
-  const type = patchTypeOf(contentType, def);
+  const type = parsePatchType(contentType, def);
   const options = writeOptions(call);
   const body = await call.body();
   return modify(ctx, call, def, options, (current) => {
@@ -52,7 +52,7 @@ export const mediaType = (contentType: string | undefined): string =>
     .toLowerCase();
 
 /** @throws ApiError UnsupportedMediaType */
-export function patchTypeOf(contentType: string, def?: ResourceDefinition): PatchType {
+export function parsePatchType(contentType: string, def?: ResourceDefinition): PatchType {
   const type = TYPES[contentType];
   // Custom resources have no merge strategies.
   const known = Object.keys(TYPES).filter((each) => !def?.custom || TYPES[each] !== "strategic");
@@ -95,7 +95,7 @@ async function apply(ctx: ServerContext, call: Call, def: ResourceDefinition, op
     return createInstead(ctx, call, def, { object }, { ...options, applied: true });
   };
   await ctx.store.waitUntilFresh();
-  if (cacheOf(ctx, def).get(keyOf(def, namespace, name))) return upsert(update, create);
+  if (getCache(ctx, def).get(getStorageKey(def, namespace, name))) return upsert(update, create);
   return create().catch((error) => {
     if (!isAlreadyExists(error)) throw error;
     return upsert(update, create);

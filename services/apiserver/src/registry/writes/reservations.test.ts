@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, type KubeObject, type Service } from "@flotilla/api";
 import { randomInt, seededRandom } from "@flotilla/base";
-import { addressesOf } from "../../network/service-addresses.ts";
-import { portsOf } from "../../network/service-hook.ts";
+import { listIpAddressNames } from "../../network/service-addresses.ts";
+import { getNodePorts } from "../../network/service-hook.ts";
 import { cachedObjects } from "../../storage/cached.ts";
 import { servicesFixture } from "../testing/services.ts";
 
@@ -89,11 +89,11 @@ async function client(w: Setup): Promise<void> {
 /** Checks that exactly what the Services have is reserved and charged. */
 function check({ store, released, reserved }: Setup, seed: number): void {
   const services = cachedObjects(store, "services", "ns") as KubeObject[];
-  const ports = services.flatMap(portsOf).map(String).sort();
+  const ports = services.flatMap(getNodePorts).map(String).sort();
   const { quota, ...records } = reserved();
   assert.equal(new Set(ports).size, ports.length, `seed ${seed}: no port belongs to two Services`);
   assert.deepEqual(records.ports, ports, `seed ${seed}: node ports`);
-  assert.deepEqual(records.addresses, services.flatMap(addressesOf).sort(), `seed ${seed}: addresses`);
+  assert.deepEqual(records.addresses, services.flatMap(listIpAddressNames).sort(), `seed ${seed}: addresses`);
   const counted = services.reduce((sum, one) => sum + nodePortCount(one), 0);
   assert.equal(Number(quota["services"]), services.length + released.services, `seed ${seed}: quota of Services`);
   assert.equal(Number(quota["services.nodeports"]), counted + released.ports, `seed ${seed}: quota of node ports`);

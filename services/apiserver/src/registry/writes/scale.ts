@@ -20,13 +20,13 @@ import { scales } from "@flotilla/api/kinds/core/workload/scale.ts";
 import { nonNegative } from "@flotilla/api/validation/common.ts";
 import { scaleAdmission } from "../../admission/admission.ts";
 import type { Call } from "../../request/call.ts";
-import { conflict, methodNotAllowed, notFound, unexpected } from "../../request/errors.ts";
+import { conflict, describeMismatch, methodNotAllowed, notFound } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
 import type { ServerContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { getEntry } from "../reads/get.ts";
-import { decodeOptionsOf } from "./create.ts";
-import { APPLY, mediaType, patchTypeOf } from "./patch.ts";
+import { getDecodeOptions } from "./create.ts";
+import { APPLY, mediaType, parsePatchType } from "./patch.ts";
 import { modify } from "./update.ts";
 
 const { schema, group, version, kind } = scales;
@@ -88,10 +88,10 @@ async function changeOf(ctx: ServerContext, call: Call, def: ResourceDefinition,
   };
   const contentType = mediaType(call.contentType);
   if (contentType === APPLY) return (current) => accepted(applyServerSide(scales, current, { body, force, fieldValidation, ...written() }));
-  const sent = call.info.verb === "update" ? accepted(decodeAs(SCALE, body, decodeOptionsOf(call, options))) : undefined;
+  const sent = call.info.verb === "update" ? accepted(decodeAs(SCALE, body, getDecodeOptions(call, options))) : undefined;
   const next: Change = sent
     ? () => sent
-    : (current) => accepted(applyPatch(scales, current, { type: patchTypeOf(contentType, def), body, fieldValidation }));
+    : (current) => accepted(applyPatch(scales, current, { type: parsePatchType(contentType, def), body, fieldValidation }));
   return (current) => {
     const desired = cloneJson(next(current));
     // Zero is omitted (omitempty), so a manager that scales to zero doesn't own the field.
@@ -109,7 +109,7 @@ function checkScale(def: ResourceDefinition, scale: KubeObject, current: KubeObj
   nonNegative("spec.replicas", replicasOf(scale), errors);
   if (!errors.empty) throw invalidError(SCALE.group, SCALE.kind, name, errors);
   if (verb === "patch" && uid && uid !== current.metadata.uid)
-    throw conflict(scaleOf(def), name, unexpected("UID", uid, current.metadata.uid!));
+    throw conflict(scaleOf(def), name, describeMismatch("UID", uid, current.metadata.uid!));
 }
 
 /** Names the subresource for error messages. */

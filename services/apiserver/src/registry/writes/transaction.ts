@@ -3,8 +3,8 @@ import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { isOutcomeUnknown, isTooLarge } from "../../storage/etcd/client.ts";
 import type { AuxiliaryWrite, EtcdStore, WriteResult } from "../../storage/etcd-store.ts";
-import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
-import { keyOf } from "../../storage/keys.ts";
+import { createDraft, type Draft, findHook } from "../../storage/hooks.ts";
+import { getStorageKey } from "../../storage/keys.ts";
 import { storedBytes } from "../../storage/views.ts";
 import type { ServerContext } from "../context.ts";
 
@@ -36,13 +36,13 @@ export async function writeObject(
   { stored, old, reservation, mayDropManagers, draft }: Write = {},
 ): Promise<WriteResult> {
   const { store } = ctx;
-  const hook = hookOf(ctx.hooks, def);
-  const key = stored?.key ?? keyOf(def, object.metadata.namespace ?? "", object.metadata.name!);
+  const hook = findHook(ctx.hooks, def);
+  const key = stored?.key ?? getStorageKey(def, object.metadata.namespace ?? "", object.metadata.name!);
   const revision = stored?.revision ?? 0;
   const lease = stored ? stored.lease : await hook?.lease?.(object);
   const attempt = async () => {
     const { object: complete, auxiliaryWrites } =
-      draft ?? (hook?.beforeWrite ? await draftOf(hook, object, old) : { object, auxiliaryWrites: [] });
+      draft ?? (hook?.beforeWrite ? await createDraft(hook, object, old) : { object, auxiliaryWrites: [] });
     draft = undefined;
     const bytes = await storedBytes(def, complete);
     const write = (together: readonly AuxiliaryWrite[]) => store.swap(key, revision, bytes, lease, together);
@@ -72,7 +72,7 @@ export function removeObject(
 ): ReturnType<EtcdStore["remove"]> {
   const { store } = ctx;
   return retryOnRecordConflict(store, revision, async () => {
-    const auxiliaryWrites = (await hookOf(ctx.hooks, def)?.beforeRemove?.(object)) ?? [];
+    const auxiliaryWrites = (await findHook(ctx.hooks, def)?.beforeRemove?.(object)) ?? [];
     return withAuxiliaryWrites(store, auxiliaryWrites, (together) => store.remove(key, revision, together));
   });
 }

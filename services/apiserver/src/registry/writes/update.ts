@@ -19,24 +19,24 @@ import {
 import { admissionAttributes } from "../../admission/attributes.ts";
 import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Call } from "../../request/call.ts";
-import { conflict, failedPrecondition, MODIFIED, methodNotAllowed, unexpected } from "../../request/errors.ts";
+import { conflict, describeMismatch, failedPrecondition, MODIFIED, methodNotAllowed } from "../../request/errors.ts";
 import { entryReply, type Reply } from "../../request/reply.ts";
 import type { RequestInfo } from "../../request/request-info.ts";
 import type { Attempt } from "../../storage/compare-and-swap.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { hookOf } from "../../storage/hooks.ts";
-import { keyOf, upstreamKey } from "../../storage/keys.ts";
-import { viewOf } from "../../storage/views.ts";
+import { findHook } from "../../storage/hooks.ts";
+import { getStorageKey, upstreamKey } from "../../storage/keys.ts";
+import { toServedEntry } from "../../storage/views.ts";
 import { type ServerContext, writeContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { pacer } from "../pacer.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
-import { checkVersion, createInstead, decodeOptionsOf } from "./create.ts";
+import { checkVersion, createInstead, getDecodeOptions } from "./create.ts";
 import { dedupOwners } from "./owners.ts";
 import { recordTrace } from "./trace-context.ts";
 import { removeObject, writeObject } from "./transaction.ts";
 import { upsert } from "./upsert.ts";
-import { validated, withLimitedRegexes } from "./validated.ts";
+import { runValidation, withLimitedRegexes } from "./validated.ts";
 
 /** What the JSON of an object contains if one of its fields has no value. */
 const UNSET = [Buffer.from(":null"), Buffer.from(":[]")];
@@ -55,7 +55,7 @@ export async function update(ctx: ServerContext, call: Call, def: ResourceDefini
   const options = writeOptions(call);
   const body = await call.body();
   const read = (warnings: string[]) => {
-    const decoded = decodeBody(def, body, decodeOptionsOf(call, options));
+    const decoded = decodeBody(def, body, getDecodeOptions(call, options));
     warnings.push(...decoded.warnings);
     checkIdentity(def, decoded.object, { namespace, name });
     // Upstream removes duplicate owners from the body of a PUT immediately, but from the result of a patch only after admission.
@@ -76,7 +76,7 @@ export async function update(ctx: ServerContext, call: Call, def: ResourceDefini
   return upsert(write, () => {
     const decoded = next();
     const { uid } = decoded.object.metadata;
-    if (uid) throw uidMismatch(def, name, upstreamKey(def, keyOf(def, namespace, name), options.dryRun), uid, "");
+    if (uid) throw uidMismatch(def, name, upstreamKey(def, getStorageKey(def, namespace, name), options.dryRun), uid, "");
     return createInstead(ctx, call, def, decoded, options);
   });
 }
@@ -110,7 +110,7 @@ async function attemptUpdate(
   reservation: Reservation,
 ): Promise<Attempt<Reply>> {
   const { namespace, name, subresource } = call.info;
-  const entry = await viewOf(def, stored);
+  const entry = await toServedEntry(def, stored);
   const pace = pacer(ctx.clock);
   // Strategies copy fields of the old object into the new one and mutate them. So this is a copy, since other requests read the same cached
   // entry.
@@ -137,7 +137,7 @@ async function attemptUpdate(
   dedupOwners(object, call.warnings, true);
   const validate = () => withLimitedRegexes(() => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context));
   if (subresource !== "") call.warnings.push(...validate());
-  const draft = subresource === "" ? await validated(ctx, def, object, old, attributes, validate) : undefined;
+  const draft = subresource === "" ? await runValidation(ctx, def, object, old, attributes, validate) : undefined;
   await pace();
   await ctx.admission.validate(attributes, draft?.object ?? object, old);
   await pace();
@@ -151,7 +151,7 @@ async function attemptUpdate(
   // If this update removes the last finalizer of a deleted object, the object can be removed now.
   const removes = old.metadata.deletionTimestamp !== undefined && finishesDeletion(def, object);
   if (dryRun) {
-    await hookOf(ctx.hooks, def)?.beforeDryRun?.(object, old);
+    await findHook(ctx.hooks, def)?.beforeDryRun?.(object, old);
     const metadata = { ...object.metadata, resourceVersion: entry.object.metadata.resourceVersion };
     return { result: reply(withNulls(def, { ...object, metadata }, !removes)), unchanged: false };
   }
@@ -167,12 +167,12 @@ async function attemptUpdate(
   recordTrace(ctx, def, object, old);
   const result = await writeObject(ctx, def, object, { stored, old, reservation, mayDropManagers: !applied, draft });
   if (!result.ok) return { newer: result.current };
-  return { result: entryReply(200, def, await viewOf(def, result.entry)), unchanged: false };
+  return { result: entryReply(200, def, await toServedEntry(def, result.entry)), unchanged: false };
 }
 
 /** @param uid the UID that the client expects. The object has `actual` instead, or doesn't exist */
 function uidMismatch(def: ResourceDefinition, name: string, key: string, uid: string, actual: string): ApiError {
-  return failedPrecondition(def, name, key, unexpected("UID", uid, actual));
+  return failedPrecondition(def, name, key, describeMismatch("UID", uid, actual));
 }
 
 function checkPreconditions(

@@ -1,7 +1,7 @@
 import { isApiError, type KubeObject, type ResourceDefinition, tooLarge } from "@flotilla/api";
 import { RegexBudget, RegexBudgetError, withRegexBudget } from "@flotilla/api/custom/regex.ts";
-import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
-import { cacheOf, keyOf } from "../../storage/keys.ts";
+import { createDraft, type Draft, findHook } from "../../storage/hooks.ts";
+import { getCache, getStorageKey } from "../../storage/keys.ts";
 import type { ServerContext } from "../context.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { ServerContext } from "../context.ts";
  * takes precedence over other errors, quota and warnings.
  * @returns for a Service, a copy with the addresses and ports that it will get. Validating admission has to see them.
  */
-export async function validated(
+export async function runValidation(
   ctx: ServerContext,
   def: ResourceDefinition,
   object: KubeObject,
@@ -17,7 +17,7 @@ export async function validated(
   { dryRun, warnings }: { dryRun: boolean; warnings: string[] },
   validate: () => string[],
 ): Promise<Draft | undefined> {
-  const hook = hookOf(ctx.hooks, def);
+  const hook = findHook(ctx.hooks, def);
   const reserve = dryRun ? hook?.beforeDryRun : hook?.checkWrite;
   let found: string[];
   try {
@@ -33,8 +33,8 @@ export async function validated(
   if (hook && reserve) {
     const { namespace = "", name = "" } = object.metadata;
     // Creating an existing object must fail with AlreadyExists, not with an error about its own address being allocated.
-    const alreadyExists = !old && cacheOf(ctx, def).get(keyOf(def, namespace, name)) !== undefined;
-    draft = await draftOf(hook, object, old, dryRun).catch((error) => {
+    const alreadyExists = !old && getCache(ctx, def).get(getStorageKey(def, namespace, name)) !== undefined;
+    draft = await createDraft(hook, object, old, dryRun).catch((error) => {
       if (!alreadyExists) throw error;
       return undefined;
     });

@@ -1,7 +1,7 @@
 import type { Clock, Logger, Timer } from "@flotilla/base";
 import { Compare_CompareResult, Compare_CompareTarget, PutRequest, RangeRequest, TxnRequest } from "@flotilla/rpc/etcd";
 import type { EtcdClient } from "./client.ts";
-import { revisionOf } from "./requests.ts";
+import { getRevision } from "./requests.ts";
 
 const KEY = Buffer.from("compact_rev_key");
 
@@ -60,7 +60,7 @@ export class Compactor {
       }),
     );
     const before = this.revision;
-    this.revision = revisionOf(response);
+    this.revision = getRevision(response);
     if (!response.succeeded) {
       const [first] = response.responses;
       const kv = first?.response?.$case === "responseRange" ? first.response.value.kvs[0] : undefined;

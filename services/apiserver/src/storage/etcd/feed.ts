@@ -6,7 +6,7 @@ import { Event_EventType, type KeyValue } from "@flotilla/rpc/etcd/kv";
 import { ETCD_PREFIX } from "../keys.ts";
 import { type EtcdClient, EVERYTHING } from "./client.ts";
 import { isRegistryKey } from "./history.ts";
-import { prefixEnd, revisionOf } from "./requests.ts";
+import { getRevision, prefixEnd } from "./requests.ts";
 
 export interface FeedSink {
   /** Replaces the whole content by that at `revision`. If it is called again, some changes in between were lost. */
@@ -132,7 +132,7 @@ export class Feed {
   /** Reads etcd's revision. The read is linearizable, so it can't be lower than any revision seen before. @throws Error if it is */
   private async currentRevision(): Promise<number> {
     const seen = this.revision;
-    const revision = revisionOf(await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })));
+    const revision = getRevision(await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })));
     if (revision < seen && this.sink.rolledBack) throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);
     return revision;
   }
@@ -168,7 +168,7 @@ export class Feed {
     let revision = 0;
     for (let key: Buffer = FIRST_KEY; ; ) {
       const page = await this.client.range(RangeRequest.create({ key, rangeEnd: KEYS_END, limit: PAGE, revision }));
-      revision ||= revisionOf(page);
+      revision ||= getRevision(page);
       for (const kv of page.kvs) values.push(kv);
       const last = page.kvs.at(-1);
       if (!page.more || !last) break;

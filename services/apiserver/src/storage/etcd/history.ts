@@ -65,7 +65,7 @@ export function isRegistryKey(key: Buffer): boolean {
 }
 
 /** Returns the change as a cache records it. @throws ApiError Expired if etcd no longer has the object that was deleted */
-export function changeOf({ revision, value, previous }: PastChange, entryOf: (kv: KeyValue) => Entry): Change {
+export function toCacheChange({ revision, value, previous }: PastChange, entryOf: (kv: KeyValue) => Entry): Change {
   const before = previous && entryOf(previous);
   if (!value) {
     if (!before) throw apiError("Expired", `too old resource version: ${revision}`);

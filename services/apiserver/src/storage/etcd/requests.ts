@@ -26,7 +26,7 @@ export interface Step {
 }
 
 /** Returns a transaction that makes all changes or, if one of the keys has another revision, none. Then it reads the first key. */
-export function guarded(steps: readonly [Step, ...Step[]]): TxnRequest {
+export function buildGuardedTxn(steps: readonly [Step, ...Step[]]): TxnRequest {
   const firstKey = Buffer.from(steps[0].key);
   const keyed = steps.map((step, i) => ({ step, key: i === 0 ? firstKey : Buffer.from(step.key) }));
   return {
@@ -49,14 +49,14 @@ function change(key: Buffer, { value, lease }: Step): RequestOp {
   return { request: { $case: "requestPut", value: { ...PUT, key, value, lease: lease ?? PUT.lease } } };
 }
 
-/** Returns the value that a rejected `guarded` transaction has read. */
-export function currentOf(response: TxnResponse): KeyValue | undefined {
+/** Returns the value that a rejected `buildGuardedTxn` transaction has read. */
+export function getCurrentValue(response: TxnResponse): KeyValue | undefined {
   const [first] = response.responses;
   return first?.response?.$case === "responseRange" ? first.response.value.kvs[0] : undefined;
 }
 
 /** Returns the revision in a response's header, which etcd always sets. */
-export const revisionOf = ({ header }: { header?: { revision: number } | undefined }): number => header!.revision;
+export const getRevision = ({ header }: { header?: { revision: number } | undefined }): number => header!.revision;
 
 export function prefixEnd(prefix: string): Buffer {
   const end = Buffer.from(prefix);

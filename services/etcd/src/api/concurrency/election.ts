@@ -2,8 +2,8 @@ import type { Version } from "@flotilla/mvcc";
 import { Code, decode, encode, RpcError } from "@flotilla/rpc";
 import * as pb from "@flotilla/rpc/etcd/election";
 import type { Router, StreamCall } from "@flotilla/rpc/transport";
-import { type ApiContext, headerOf, reply } from "../context.ts";
-import { contenderKey, endOf, ifCreatedAt, prefixOf } from "./requests.ts";
+import { type ApiContext, buildResponseHeader, reply } from "../context.ts";
+import { contenderKey, getPrefix, getRangeEnd, ifCreatedAt } from "./requests.ts";
 import { serveCalls } from "./serve.ts";
 import { CanceledError, Session, waitForTurn } from "./session.ts";
 
@@ -32,7 +32,7 @@ export function serveElection(router: Router, c: ApiContext): void {
   });
 
   method("Leader", async (request, call, session) => {
-    const leader = await session.oldest(prefixOf(decode(pb.LeaderRequest, request).name));
+    const leader = await session.oldest(getPrefix(decode(pb.LeaderRequest, request).name));
     if (!leader) throw noLeader();
     reply(c, call, pb.LeaderResponse, { kv: toWire(leader) });
   });
@@ -52,7 +52,7 @@ export function serveElection(router: Router, c: ApiContext): void {
       call.onMessage = (request) =>
         c.access.run(call, (authInfo) => {
           session = new Session(c, authInfo);
-          const prefix = prefixOf(decode(pb.LeaderRequest, request).name);
+          const prefix = getPrefix(decode(pb.LeaderRequest, request).name);
           observe(session, prefix, call).catch((error) => {
             if (!(error instanceof CanceledError)) call.fail(error);
           });
@@ -68,7 +68,7 @@ export function serveElection(router: Router, c: ApiContext): void {
  */
 async function campaign(session: Session, name: Buffer, requested: string, value: string): Promise<pb.LeaderKey> {
   const lease = await session.lease(requested);
-  const prefix = prefixOf(name);
+  const prefix = getPrefix(name);
   const key = contenderKey(prefix, lease);
   const entered = await session.txn(ifCreatedAt(key, 0, { yes: [{ put: key, value, lease }], no: [{ get: key }] }));
   const known = entered.responses[0]?.kind === "range" ? entered.responses[0].range.kvs[0] : undefined;
@@ -98,14 +98,14 @@ async function resign(session: Session, { key, rev }: pb.LeaderKey): Promise<voi
 
 /** Sends the current leader, then everything that it and its successors proclaim, until the call ends. */
 async function observe(session: Session, prefix: string, call: StreamCall): Promise<void> {
-  const send = (kv: Version) => call.send(encode(pb.LeaderResponse, { header: headerOf(session.c), kv: toWire(kv) }));
+  const send = (kv: Version) => call.send(encode(pb.LeaderResponse, { header: buildResponseHeader(session.c), kv: toWire(kv) }));
   const { stateMachine } = session.c.replica;
   call.open();
   for (;;) {
     const leader = await session.oldest(prefix);
     if (!leader) {
       // The next key that is put belongs to the next leader, which the next round of the loop looks up.
-      await session.next({ key: prefix, end: endOf(prefix) }, stateMachine.store.revision + 1, "put");
+      await session.next({ key: prefix, end: getRangeEnd(prefix) }, stateMachine.store.revision + 1, "put");
       continue;
     }
     send(leader);

@@ -2,8 +2,8 @@ import { Code, decode, encode, RpcError } from "@flotilla/rpc";
 import { DeleteRangeRequest } from "@flotilla/rpc/etcd";
 import * as pb from "@flotilla/rpc/etcd/lock";
 import type { Router } from "@flotilla/rpc/transport";
-import { type ApiContext, proposed, reply } from "../context.ts";
-import { contenderKey, ifCreatedAt, prefixOf } from "./requests.ts";
+import { type ApiContext, proposeAsync, reply } from "../context.ts";
+import { contenderKey, getPrefix, ifCreatedAt } from "./requests.ts";
 import { serveCalls } from "./serve.ts";
 import { type Session, waitForTurn } from "./session.ts";
 
@@ -16,7 +16,7 @@ export function serveLock(router: Router, c: ApiContext): void {
 
   method("Lock", async (request, call, session) => {
     const { name, lease } = decode(pb.LockRequest, request);
-    const key = await acquire(session, prefixOf(name), lease);
+    const key = await acquire(session, getPrefix(name), lease);
     reply(c, call, pb.LockResponse, { key: Buffer.from(key, "latin1") });
   });
 
@@ -56,4 +56,4 @@ async function acquire(session: Session, prefix: string, requested: string): Pro
 }
 
 const release = ({ c, authInfo }: Session, key: string) =>
-  proposed(c, authInfo, "delete", encode(DeleteRangeRequest, { key: Buffer.from(key, "latin1") }));
+  proposeAsync(c, authInfo, "delete", encode(DeleteRangeRequest, { key: Buffer.from(key, "latin1") }));

@@ -37,7 +37,7 @@ function requestOf(step: Step): DeepPartial<RequestOp["request"]> {
     $case: "requestRange",
     value: {
       key: bytesOf(step.first),
-      rangeEnd: bytesOf(endOf(step.first)),
+      rangeEnd: bytesOf(getRangeEnd(step.first)),
       limit: 1,
       sortOrder: RangeRequest_SortOrder.ASCEND,
       sortTarget: RangeRequest_SortTarget.CREATE,
@@ -49,9 +49,9 @@ function requestOf(step: Step): DeepPartial<RequestOp["request"]> {
  * Returns the exclusive end of the range of keys with this prefix. Prefixes here end in "/", so the last byte can be raised by
  * one.
  */
-export const endOf = (prefix: Bytes): Bytes => prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+export const getRangeEnd = (prefix: Bytes): Bytes => prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 
-export const prefixOf = (name: Buffer): Bytes => `${name.toString("latin1")}/`;
+export const getPrefix = (name: Buffer): Bytes => `${name.toString("latin1")}/`;
 
 /** The key of a lock's or an election's contender: the prefix and its lease in hexadecimal. So each lease is one contender. */
 export const contenderKey = (prefix: Bytes, lease: string): Bytes => prefix + BigInt(lease).toString(16);

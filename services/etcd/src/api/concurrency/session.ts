@@ -2,11 +2,11 @@ import { type Bytes, range, type TxnResult, type Version } from "@flotilla/mvcc"
 import { Code, encode, RpcError } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { AuthInfo } from "../../auth/types.ts";
-import { txnOf } from "../../codec/kv-requests.ts";
+import { toTxnCommand } from "../../codec/kv-requests.ts";
 import { toRpcError } from "../../errors.ts";
-import { type ApiContext, linearizable, proposed } from "../context.ts";
+import { type ApiContext, linearizable, proposeAsync } from "../context.ts";
 import { newLeaseId } from "../lease.ts";
-import { endOf } from "./requests.ts";
+import { getRangeEnd } from "./requests.ts";
 
 /** The lease TTL in seconds for a caller that provides no lease (the default of etcd's concurrency package). */
 const SESSION_TTL_SECONDS = 60;
@@ -40,13 +40,13 @@ export class Session {
   async lease(requested: string): Promise<string> {
     if (requested !== "0") return requested;
     const ID = newLeaseId(this.c);
-    await proposed(this.c, this.authInfo, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_SECONDS, ID }));
+    await proposeAsync(this.c, this.authInfo, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_SECONDS, ID }));
     return ID;
   }
 
   async txn(request: Buffer): Promise<TxnResult> {
-    txnOf(request);
-    const result = await proposed(this.c, this.authInfo, "txn", request);
+    toTxnCommand(request);
+    const result = await proposeAsync(this.c, this.authInfo, "txn", request);
     if (result.kind !== "txn") throw new Error("unexpected result type for a transaction");
     return result.txn;
   }
@@ -58,11 +58,11 @@ export class Session {
 
   /** Returns the key with this prefix that was created first. */
   async oldest(prefix: Bytes): Promise<Version | undefined> {
-    return (await this.range({ key: prefix, end: endOf(prefix) }, 0, false))[0];
+    return (await this.range({ key: prefix, end: getRangeEnd(prefix) }, 0, false))[0];
   }
 
   async newestUpTo(prefix: Bytes, maxCreateRevision: number): Promise<Version | undefined> {
-    return (await this.range({ key: prefix, end: endOf(prefix) }, maxCreateRevision, true))[0];
+    return (await this.range({ key: prefix, end: getRangeEnd(prefix) }, maxCreateRevision, true))[0];
   }
 
   /**

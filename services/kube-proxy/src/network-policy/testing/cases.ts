@@ -226,7 +226,7 @@ export const CASES: Record<string, Step[]> = {
 };
 
 /** Whether a case expects that a connection is allowed. */
-export function expected({ expect }: Step, from: string, to: string): boolean {
+export function expectsAllowed({ expect }: Step, from: string, to: string): boolean {
   let allowed = true;
   const matches = (pattern: string, pod: string) => pattern === "*" || pattern === pod || pattern === `${pod.split("/")[0]}/*`;
   for (const line of expect) {

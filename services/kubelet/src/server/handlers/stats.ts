@@ -9,7 +9,7 @@ import type { KubeletMetrics } from "../stats/kubelet-metrics.ts";
 import { ProcessMeter } from "../stats/processes.ts";
 import { resourceMetrics } from "../stats/resource-metrics.ts";
 import { UsageSource } from "../stats/source.ts";
-import { summaryOf } from "../stats/summary.ts";
+import { buildStatsSummary } from "../stats/summary.ts";
 import { VolumeMetrics } from "../stats/volume-metrics.ts";
 
 /** Returns the routes that expose the resource usage of the node and its pods. metrics-server and Prometheus scrape them. */
@@ -31,7 +31,7 @@ export function statsRoutes(
       path: "/stats/summary",
       handler: async ({ query }, response) => {
         const onlyCpuAndMemory = ["true", "1"].includes(query.get("only_cpu_and_memory") ?? "");
-        respondJson(response, await summaryOf(await usage.read(), await processes.read(), input, onlyCpuAndMemory));
+        respondJson(response, await buildStatsSummary(await usage.read(), await processes.read(), input, onlyCpuAndMemory));
       },
     },
     {

@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import { type ProcStat, readStat, startTimeMs, usageOf } from "@flotilla/process/proc.ts";
+import { type ProcStat, readStat, readUsage, startTimeMs } from "@flotilla/process/proc.ts";
 import type { Runtime } from "../../cri/runtime.ts";
 
 /** The resource usage of one of the node's system daemons. */
@@ -37,7 +37,7 @@ export class ProcessMeter {
   }
 
   private sample(name: ProcessUsage["name"], stat: ProcStat): ProcessUsage {
-    const { cpuNs, memoryBytes } = usageOf(stat);
+    const { cpuNs, memoryBytes } = readUsage(stat);
     const nowMs = this.clock.now();
     const atMs = this.clock.monotonic();
     const startedAtMs = startTimeMs(stat, nowMs);

@@ -16,7 +16,7 @@ export interface SummaryInput {
  * Returns the contents of /stats/summary (stats/v1alpha1).
  * @param onlyCpuAndMemory whether disks and networks are omitted, which is faster
  */
-export async function summaryOf(
+export async function buildStatsSummary(
   usage: NodeUsage,
   processes: readonly ProcessUsage[],
   input: SummaryInput,

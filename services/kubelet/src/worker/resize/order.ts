@@ -1,5 +1,5 @@
 import { podQosClass, podRequests } from "@flotilla/api";
-import { amountOf } from "../../admission/admission.ts";
+import { getAmount } from "../../admission/admission.ts";
 import type { Pod } from "../../pods/pod.ts";
 
 /** A pod with a pending resize. */
@@ -17,7 +17,7 @@ const QOS = ["Guaranteed", "Burstable", "BestEffort"];
 function needsNoMoreResources({ desired, allocated }: PendingResize): boolean {
   const requested = podRequests(desired.spec);
   const current = podRequests(allocated.spec);
-  return ["cpu", "memory"].every((name) => amountOf(name, requested) <= amountOf(name, current));
+  return ["cpu", "memory"].every((name) => getAmount(name, requested) <= getAmount(name, current));
 }
 
 /**

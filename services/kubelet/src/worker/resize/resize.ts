@@ -1,7 +1,7 @@
 import { type Container, type Int64, jsonEqual, quantityValue, type ResourceList } from "@flotilla/api";
 import { linuxResources } from "../../containers/resources.ts";
 import type { ObservedContainer, ObservedPod } from "../../cri/observed.ts";
-import { messageOf } from "../../errors.ts";
+import { formatError } from "../../errors.ts";
 import { allContainers, initContainers, mainContainers, type Pod } from "../../pods/pod.ts";
 import type { KillDeps, WorkerDeps } from "../deps.ts";
 import { killContainer } from "../kill.ts";
@@ -117,7 +117,7 @@ export class PodResources {
       if (podLevel) this.applied.set(POD_LEVEL, podLevel);
       changed ||= podLevel !== undefined;
     } catch (error) {
-      const message = messageOf(error);
+      const message = formatError(error);
       const isFirst = this.progress?.error === undefined;
       if (this.progress?.error !== message) recordResizeEvent(deps, pod, "Warning", "error", message);
       this.progress = { generation: pod.metadata.generation, ...this.progress, error: message };

@@ -30,10 +30,10 @@ export const printing = (script: string, spec: object = {}, more: object = {}): 
   ...spec,
 });
 
-export const probed = (kind: string, probe: object, script = FOREVER): Json =>
+export const withProbe = (kind: string, probe: object, script = FOREVER): Json =>
   pod(script, {}, { [kind]: { periodSeconds: 3, failureThreshold: 2, ...probe } });
 
-export const mounted = (volume: object, mount: object = {}): Json =>
+export const withMount = (volume: object, mount: object = {}): Json =>
   pod(FOREVER, { volumes: [{ name: "v", ...volume }] }, { volumeMounts: [{ name: "v", mountPath: "/v", ...mount }] });
 
 /** Returns variables with the names E0, E1 and so on. */

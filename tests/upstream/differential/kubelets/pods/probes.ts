@@ -1,5 +1,5 @@
 // Pods with probes and lifecycle hooks. Most target a web server in their own container.
-import { container, each, exec, FOREVER, IGNORES_SIGTERM, once, type Pods, pod, probed, sidecar } from "./build.ts";
+import { container, each, exec, FOREVER, IGNORES_SIGTERM, once, type Pods, pod, sidecar, withProbe } from "./build.ts";
 
 const SERVER = `echo ok > /www/index.html; mkdir /www/dir; echo ok > /www/dir/index.html; httpd -p 80 -h /www; ${FOREVER}`;
 const ports = [{ name: "web", containerPort: 80 }];
@@ -36,7 +36,7 @@ export const PROBES: Pods = {
   ...each("ready", READINESS, (probe) =>
     pod(SERVER, {}, { ports, env: [{ name: "E", value: "set" }], readinessProbe: { ...timing, ...probe } }),
   ),
-  "ready-much-later": probed("readinessProbe", { ...passes, initialDelaySeconds: 3600 }),
+  "ready-much-later": withProbe("readinessProbe", { ...passes, initialDelaySeconds: 3600 }),
   "ready-much-later-than-started": pod(FOREVER, {}, { startupProbe: passes, readinessProbe: { ...passes, initialDelaySeconds: 3600 } }),
   "ready-after-its-start": pod(FOREVER, {}, { startupProbe: passes, readinessProbe: passes, livenessProbe: passes }),
   "ready-but-not-started": pod(

@@ -1,5 +1,5 @@
 // Pods that print the contents of their volumes, or fail to mount them.
-import { container, each, FOREVER, init, mounted, type Pods, pod, printing, variables } from "./build.ts";
+import { container, each, FOREVER, init, type Pods, pod, printing, variables, withMount } from "./build.ts";
 
 /** Prints the mode, owner and content of everything in /v, except the directory with a timestamp in its name. */
 const LIST = `for f in $(busybox find -L /v ! -path '*/..2*' | busybox sort); do
@@ -85,7 +85,7 @@ export const VOLUMES: Pods = {
   ...each("volume", SEEN, ({ volume, mount, securityContext, script = LIST }) =>
     printing(script, { securityContext, volumes: [{ name: "v", ...volume }] }, at("/v", mount)),
   ),
-  ...each("missing", MISSING, (volume) => mounted(volume)),
+  ...each("missing", MISSING, (volume) => withMount(volume)),
   "missing-but-unused": pod(FOREVER, { volumes: [{ name: "v", secret: { secretName: "nothing" } }] }),
   "missing-for-one-of-two": {
     containers: [container(FOREVER, at("/v")), container(FOREVER, { name: "other" })],

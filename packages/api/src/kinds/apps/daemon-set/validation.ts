@@ -3,7 +3,7 @@ import type { IntOrString } from "../../../int-or-string.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { isEmptySelector, isUsableSelector, nonNegative, validateLabelSelector } from "../../../validation/common.ts";
 import { atMostHundredPercent, countOrPercent } from "../../../validation/int-or-percent.ts";
-import { nonNegativeCounts, notDecremented, requireMatch, validateTemplateOf } from "../../core/workload/validation.ts";
+import { nonNegativeCounts, notDecremented, requireMatch, validateWorkloadTemplate } from "../../core/workload/validation.ts";
 import type { DaemonSet } from "../types.ts";
 
 type Spec = NonNullable<DaemonSet["spec"]>;
@@ -14,7 +14,7 @@ export function validateDaemonSet(set: DaemonSet, errors: FieldErrors): void {
   validateLabelSelector(selector, "spec.selector", errors);
   if (!selector || isUsableSelector(selector)) requireMatch(selector, template, errors);
   if (selector && isEmptySelector(selector)) errors.invalid("spec.selector", selector, "empty selector is invalid for daemonset");
-  validateTemplateOf("DaemonSet", { ...(template ? { template } : {}) }, errors);
+  validateWorkloadTemplate("DaemonSet", { ...(template ? { template } : {}) }, errors);
   nonNegative("spec.minReadySeconds", spec.minReadySeconds, errors);
   validateStrategy(spec.updateStrategy, errors);
   nonNegative("spec.revisionHistoryLimit", spec.revisionHistoryLimit, errors);

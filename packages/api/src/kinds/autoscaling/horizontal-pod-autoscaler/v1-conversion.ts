@@ -5,7 +5,7 @@ import { jsonText } from "../../../json-text.ts";
 import { inGoOrder } from "../../../patch/go-order.ts";
 import { parseQuantity } from "../../../quantity.ts";
 import { conform, isObject } from "../../../schema/conform.ts";
-import { structOf } from "../../../schema/schema.ts";
+import { getStruct } from "../../../schema/schema.ts";
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerV1 } from "../types.ts";
 import { ALL_ANNOTATIONS, ANNOTATIONS } from "./annotations.ts";
 import type { Behavior } from "./defaults.ts";
@@ -72,7 +72,7 @@ const showsCpuUtilization = ({ type, resource }: MetricStatus): boolean =>
 
 /** The annotation must not depend on the order in which the client wrote the fields, or it would appear to change. */
 const ordered = <T extends object>(type: string, list: readonly T[]): T[] =>
-  list.map((item) => inGoOrder(structOf(`autoscaling/v2.${type}`), item as Json) as T);
+  list.map((item) => inGoOrder(getStruct(`autoscaling/v2.${type}`), item as Json) as T);
 
 function withAnnotations<M extends { annotations?: Record<string, string> }>(metadata: M, annotations: Record<string, string>): M {
   const { annotations: _, ...rest } = metadata;
@@ -88,7 +88,7 @@ function readAnnotations(annotations: Record<string, string> = {}) {
     if (text === undefined) return undefined;
     try {
       const owner = { [name]: convert(readJson(text)) };
-      conform(structOf(`autoscaling/v2.HorizontalPodAutoscaler${part}`), owner);
+      conform(getStruct(`autoscaling/v2.HorizontalPodAutoscaler${part}`), owner);
       return owner[name];
     } catch {
       // The annotation can hold any text. As in upstream, a malformed one is ignored.

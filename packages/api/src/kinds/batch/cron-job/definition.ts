@@ -1,5 +1,5 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
-import { ageOf } from "../../../duration.ts";
+import { formatAge } from "../../../duration.ts";
 import { formatLabelSelector } from "../../../selectors.ts";
 import { NONE, UNSET } from "../../cells.ts";
 import { containerImages, containerNames } from "../../core/workload/columns.ts";
@@ -17,7 +17,7 @@ export const cronJobs = defineResource(CronJobs, {
     column("Timezone", ({ spec }) => spec?.timeZone ?? NONE),
     column("Suspend", ({ spec }) => (spec?.suspend === undefined ? UNSET : spec.suspend ? "True" : "False"), { type: "boolean" }),
     column("Active", ({ status }) => status?.active?.length ?? 0, { type: "integer" }),
-    column("Last Schedule", ({ status }, nowMs) => (status?.lastScheduleTime ? ageOf(status.lastScheduleTime, nowMs) : NONE)),
+    column("Last Schedule", ({ status }, nowMs) => (status?.lastScheduleTime ? formatAge(status.lastScheduleTime, nowMs) : NONE)),
     ageColumn(),
     wideColumn("Containers", ({ spec }) => containerNames(spec?.jobTemplate?.spec?.template?.spec)),
     wideColumn("Images", ({ spec }) => containerImages(spec?.jobTemplate?.spec?.template?.spec)),

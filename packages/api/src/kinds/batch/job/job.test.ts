@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate, beforeDelete } from "../../../lifecycle.ts";
-import { context, defOf, make, type Tree, update } from "../../testing/causes.ts";
+import { context, getDefinition, make, type Tree, update } from "../../testing/causes.ts";
 
 const template = { metadata: { labels: { a: "b" } }, spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
 const job = (spec: Tree) => ({ spec: { template, ...spec } });
@@ -20,7 +20,7 @@ test("some template fields are mutable, and only while the job is suspended and 
 
 test("a job gets generated labels and a selector", () => {
   const created = make("Job", job({})) as any;
-  beforeCreate(defOf("Job"), created, context);
+  beforeCreate(getDefinition("Job"), created, context);
   assert.deepEqual(created.spec.selector, { matchLabels: { "batch.kubernetes.io/controller-uid": "uid-1" } });
   assert.deepEqual(created.spec.template.metadata.labels, {
     a: "b",
@@ -33,7 +33,7 @@ test("a job gets generated labels and a selector", () => {
 
 test("deleting a job without a propagation policy orphans its pods", () => {
   const finalizers = (options: object) => {
-    const decision = beforeDelete(defOf("Job"), make("Job", job({})), options, context);
+    const decision = beforeDelete(getDefinition("Job"), make("Job", job({})), options, context);
     return decision.action === "none" ? undefined : decision.object.metadata.finalizers;
   };
   assert.deepEqual(finalizers({}), ["orphan"]);

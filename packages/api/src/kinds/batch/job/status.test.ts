@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate, beforeUpdate } from "../../../lifecycle.ts";
-import { causesOf, context, defOf, make, type Tree } from "../../testing/causes.ts";
+import { collectCauses, context, getDefinition, make, type Tree } from "../../testing/causes.ts";
 
 const TRUE = (...types: string[]) => types.map((type) => ({ type, status: "True" }));
 const DONE = { startTime: "2026-01-01T00:00:00Z", completionTime: "2026-01-01T00:01:00Z", succeeded: 1 };
@@ -11,10 +11,10 @@ const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", ima
 
 /** Returns the validation errors for a Job status transition. */
 function causes(before: Tree, after: Tree, spec: Tree = {}): string[] {
-  const def = defOf("Job");
+  const def = getDefinition("Job");
   const job = make("Job", { spec: { template, ...spec } });
   beforeCreate(def, job, context);
-  return causesOf(() => beforeUpdate(def, "status", { ...structuredClone(job), status: after }, { ...job, status: before }, context));
+  return collectCauses(() => beforeUpdate(def, "status", { ...structuredClone(job), status: after }, { ...job, status: before }, context));
 }
 
 test("a status as the job controller writes it is accepted", () => {

@@ -1,6 +1,6 @@
 import type { FieldErrors } from "../../../field-error.ts";
 import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../../names.ts";
-import { pemBlocksOf } from "../../../validation/pem.ts";
+import { parsePemBlocks } from "../../../validation/pem.ts";
 import type { CertificateSigningRequest } from "../types.ts";
 
 const MAX_LABEL_BYTES = 63;
@@ -16,13 +16,13 @@ const ALWAYS_TRUE = [...DECISIONS, "Failed"];
  * @param request base64-encoded PEM
  */
 export function validateRequest(request: string | undefined, errors: FieldErrors): void {
-  const [first] = pemBlocksOf(request ?? "");
+  const [first] = parsePemBlocks(request ?? "");
   if (first?.label !== "CERTIFICATE REQUEST") errors.invalid("spec.request", request, "PEM block type must be CERTIFICATE REQUEST");
 }
 
 /** Validates the PEM blocks of an issued certificate. Returns the error, if any. */
 function certificateProblem(certificate: string): string | undefined {
-  const blocks = pemBlocksOf(certificate);
+  const blocks = parsePemBlocks(certificate);
   for (const { label, headers, content } of blocks) {
     if (label !== "CERTIFICATE") return `only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(label)}`;
     if (headers) return "no PEM block headers are permitted";

@@ -1,5 +1,5 @@
 import { column, defineResource, nameColumn, wideColumn } from "../../../define.ts";
-import { ageOf } from "../../../duration.ts";
+import { formatAge } from "../../../duration.ts";
 import { type Event, Events } from "../types.ts";
 import { validateEvent } from "./validation.ts";
 
@@ -13,7 +13,7 @@ export const events = defineResource(Events, {
     wideColumn("Subobject", (event) => event.involvedObject?.fieldPath ?? ""),
     wideColumn("Source", source),
     column("Message", (event) => (event.message ?? "").trim()),
-    wideColumn("First Seen", (event, nowMs) => ageOf(firstSeen(event), nowMs)),
+    wideColumn("First Seen", (event, nowMs) => formatAge(firstSeen(event), nowMs)),
     wideColumn("Count", (event) => (event.series ? (event.series.count ?? 0) : event.count || 1)),
     { ...nameColumn<Event>(), priority: 1 },
   ],
@@ -47,7 +47,7 @@ export const events = defineResource(Events, {
 const firstSeen = (event: Event): string | undefined => event.firstTimestamp ?? event.eventTime;
 
 function lastSeen(event: Event, nowMs: number): string {
-  return ageOf(event.series ? event.series.lastObservedTime : (event.lastTimestamp ?? firstSeen(event)), nowMs);
+  return formatAge(event.series ? event.series.lastObservedTime : (event.lastTimestamp ?? firstSeen(event)), nowMs);
 }
 
 function target({ involvedObject: { kind = "", name = "" } = {} }: Event): string {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FieldErrors } from "../../../field-error.ts";
 import { beforeCreate } from "../../../lifecycle.ts";
-import { context, createCauses, defOf, make, type Tree } from "../../testing/causes.ts";
+import { context, createCauses, getDefinition, make, type Tree } from "../../testing/causes.ts";
 import type { PersistentVolumeClaim } from "../types.ts";
 import { validateClaimUpdate } from "./validation.ts";
 
@@ -43,7 +43,7 @@ test("dataSource and dataSourceRef must refer to the same source", () => {
   const body = (sources: Tree) => ({ spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...sources } });
   const stored = (sources: Tree) => {
     const claim = make("PersistentVolumeClaim", body(sources)) as PersistentVolumeClaim;
-    beforeCreate(defOf("PersistentVolumeClaim"), claim, context);
+    beforeCreate(getDefinition("PersistentVolumeClaim"), claim, context);
     return [claim.spec!.dataSource, claim.spec!.dataSourceRef];
   };
   const other = { kind: "PersistentVolumeClaim", name: "other" };
@@ -58,7 +58,7 @@ test("dataSource and dataSourceRef must refer to the same source", () => {
 
 test("a claim of 500m, which is half a byte, gets a warning", () => {
   const claim = make("PersistentVolumeClaim", { spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "500m" } } } });
-  assert.deepEqual(beforeCreate(defOf("PersistentVolumeClaim"), claim, context), [
+  assert.deepEqual(beforeCreate(getDefinition("PersistentVolumeClaim"), claim, context), [
     'spec.resources.requests[storage]: fractional byte value "500m" is invalid, must be an integer',
   ]);
 });
@@ -66,7 +66,7 @@ test("a claim of 500m, which is half a byte, gets a warning", () => {
 test("the Recycle reclaim policy causes a warning", () => {
   const hostPath = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/data" } };
   const warnings = (spec: Tree) =>
-    beforeCreate(defOf("PersistentVolume"), make("PersistentVolume", { spec: { ...hostPath, ...spec } }), context);
+    beforeCreate(getDefinition("PersistentVolume"), make("PersistentVolume", { spec: { ...hostPath, ...spec } }), context);
   assert.deepEqual(warnings({}), []);
   assert.match(
     warnings({ persistentVolumeReclaimPolicy: "Recycle" })[0]!,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate } from "../../../lifecycle.ts";
-import { context, defOf, make, rejects, type Tree, update } from "../../testing/causes.ts";
+import { context, getDefinition, make, rejects, type Tree, update } from "../../testing/causes.ts";
 
 const KEY = "container.apparmor.security.beta.kubernetes.io/c";
 const pod = (value: string, containerContext?: Tree, ofPod?: Tree, key = KEY): Tree => ({
@@ -26,7 +26,7 @@ rejects("Pod", [
 test("an AppArmor annotation is copied to the container's field, with a deprecation warning", () => {
   const created = (body: Tree): unknown => {
     const object = make("Pod", body) as { spec?: { containers: { securityContext?: { appArmorProfile?: unknown } }[] } };
-    const warnings = beforeCreate(defOf("Pod"), object as never, context);
+    const warnings = beforeCreate(getDefinition("Pod"), object as never, context);
     return [object.spec!.containers[0]!.securityContext?.appArmorProfile, warnings.length];
   };
   const profile = { type: "Localhost", localhostProfile: "a" };

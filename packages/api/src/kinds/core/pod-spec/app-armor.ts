@@ -35,12 +35,12 @@ export function appArmorWarnings(container: Container, spec: PodSpec, annotation
   return [`${root}metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`];
 }
 
-export const containersOf = (spec: PodSpec): Container[] => LISTS.flatMap((list) => spec[list] ?? []);
+export const listContainers = (spec: PodSpec): Container[] => LISTS.flatMap((list) => spec[list] ?? []);
 
 /** Copies the profiles from a new pod's annotations to the fields, since kubelets read only the fields. */
 export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations): void {
   if (spec.os?.name === "windows") return;
-  for (const container of containersOf(spec)) {
+  for (const container of listContainers(spec)) {
     const value = annotations[APP_ARMOR_PREFIX + container.name];
     const profile = value === undefined ? undefined : profileOf(value);
     if (value !== undefined && profile && isOutdated(value, container, spec)) {
@@ -56,7 +56,7 @@ export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations
 export function validateAppArmorAnnotations(annotations: Annotations, fieldPath: string, spec: PodSpec, errors: FieldErrors): void {
   const entries = Object.entries(annotations).filter(([key]) => key.startsWith(APP_ARMOR_PREFIX));
   if (entries.length === 0) return;
-  const names = new Set(containersOf(spec).map(({ name }) => name));
+  const names = new Set(listContainers(spec).map(({ name }) => name));
   for (const [key, value] of entries) {
     const name = key.slice(APP_ARMOR_PREFIX.length);
     if (!names.has(name)) errors.invalid(`${fieldPath}[${key}]`, name, "container not found");

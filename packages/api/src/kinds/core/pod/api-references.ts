@@ -9,7 +9,7 @@ const containersOf = ({ initContainers = [], containers, ephemeralContainers = [
 const given = (names: (string | undefined)[]): string[] => names.filter((name) => name !== undefined && name !== "") as string[];
 
 /** Returns the names of all Secrets to which a pod refers. */
-export function secretNamesOf(spec: PodSpec): string[] {
+export function listSecretNames(spec: PodSpec): string[] {
   const containers = containersOf(spec);
   return given([
     ...(spec.imagePullSecrets ?? []).map(({ name }) => name),
@@ -28,7 +28,7 @@ export function secretNamesOf(spec: PodSpec): string[] {
 }
 
 /** Returns the names of all ConfigMaps to which a pod refers. */
-export function configMapNamesOf(spec: PodSpec): string[] {
+export function listConfigMapNames(spec: PodSpec): string[] {
   const containers = containersOf(spec);
   return given([
     ...containers.flatMap(({ envFrom = [] }) => envFrom.map(({ configMapRef }) => configMapRef?.name)),
@@ -47,8 +47,8 @@ export function configMapNamesOf(spec: PodSpec): string[] {
 export function referencesOfStaticPod({ spec }: Pod): string | undefined {
   if (!spec) return undefined;
   if (spec.serviceAccountName) return "serviceaccounts";
-  if (secretNamesOf(spec).length > 0) return "secrets";
-  if (configMapNamesOf(spec).length > 0) return "configmaps";
+  if (listSecretNames(spec).length > 0) return "secrets";
+  if (listConfigMapNames(spec).length > 0) return "configmaps";
   if ((spec.resourceClaims ?? []).length > 0) return "resourceclaims";
   return (spec.volumes ?? []).map(referenceOf).find((reference) => reference !== undefined);
 }

@@ -1,5 +1,5 @@
 /** Computes a pod's table row (upstream: pkg/printers/internalversion/printers.go). */
-import { ageOf } from "../../../duration.ts";
+import { formatAge } from "../../../duration.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
 import { isSidecar } from "../pod-spec/resources.ts";
 import type { Container, ContainerStatus, Pod } from "../types.ts";
@@ -54,7 +54,7 @@ function mergeRestarts(a: Restarts, b: Restarts): Restarts {
 }
 
 function restartsText({ count, last }: Restarts, nowMs: number): string {
-  return count !== 0 && last !== undefined ? `${count} (${ageOf(last, nowMs)} ago)` : String(count);
+  return count !== 0 && last !== undefined ? `${count} (${formatAge(last, nowMs)} ago)` : String(count);
 }
 
 interface InitProgress {

@@ -5,7 +5,7 @@ import { isConditionTrue } from "../../../meta/conditions.ts";
 import type { RowCondition } from "../../../table-types.ts";
 import { ipWarnings } from "../../../validation/ip-warnings.ts";
 import { NONE } from "../../cells.ts";
-import { appArmorWarnings, applyAppArmorAnnotations, containersOf } from "../pod-spec/app-armor.ts";
+import { appArmorWarnings, applyAppArmorAnnotations, listContainers } from "../pod-spec/app-armor.ts";
 import { defaultPodOnly, defaultPodTemplate } from "../pod-spec/defaults.ts";
 import { podQosClass } from "../pod-spec/resources.ts";
 import { type Pod, Pods } from "../types.ts";
@@ -100,7 +100,7 @@ export const pods = defineResource(Pods, {
     prepareForCreate(pod, { nowMs }, warn) {
       mergeLabelKeys(pod);
       const { annotations = {} } = pod.metadata;
-      for (const text of containersOf(pod.spec).flatMap((each) => appArmorWarnings(each, pod.spec, annotations, ""))) warn(text);
+      for (const text of listContainers(pod.spec).flatMap((each) => appArmorWarnings(each, pod.spec, annotations, ""))) warn(text);
       applyAppArmorAnnotations(pod.spec, annotations);
       pod.status = { phase: "Pending", qosClass: podQosClass(pod.spec) };
       const gated = (pod.spec?.schedulingGates?.length ?? 0) > 0;

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeDelete } from "../../../lifecycle.ts";
-import { context, defOf, make, type Tree } from "../../testing/causes.ts";
+import { context, getDefinition, make, type Tree } from "../../testing/causes.ts";
 
 const nowMs = Date.parse("2026-01-01T00:01:00Z");
 
 /** Deletes a pod with this metadata and returns the outcome. */
 function deleted(metadata: Tree, gracePeriodSeconds?: number, spec: Tree = { nodeName: "n" }) {
   const pod = make("Pod", { metadata, spec: { containers: [{ name: "c", image: "i" }], ...spec } });
-  const { action, object } = beforeDelete(defOf("Pod"), pod, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }, {
+  const { action, object } = beforeDelete(getDefinition("Pod"), pod, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }, {
     ...context,
     nowMs,
   });

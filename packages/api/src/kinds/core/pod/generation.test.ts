@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeUpdate } from "../../../lifecycle.ts";
-import { context, defOf, make, update } from "../../testing/causes.ts";
+import { context, getDefinition, make, update } from "../../testing/causes.ts";
 
 const limits = (cpu: string) => ({ requests: { cpu }, limits: { cpu, memory: "64Mi" } });
 const pod = { spec: { containers: [{ name: "c", image: "i:1", resources: limits("1") }] } };
@@ -29,7 +29,7 @@ test("a status without observed generations keeps the known ones", () => {
   const scheduled = { type: "PodScheduled", status: "False", reason: "Unschedulable" };
   const old: any = make("Pod", { ...pod, status: { conditions: [{ ...scheduled, observedGeneration: 1 }] } });
   const object: any = make("Pod", { ...pod, status: { conditions: [scheduled, { type: "Mine", status: "True" }] } });
-  beforeUpdate(defOf("Pod"), "status", object, old, context);
+  beforeUpdate(getDefinition("Pod"), "status", object, old, context);
   assert.deepEqual(
     object.status.conditions.map((condition: any) => condition.observedGeneration),
     [1, undefined],

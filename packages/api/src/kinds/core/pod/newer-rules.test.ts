@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeUpdate } from "../../../lifecycle.ts";
-import { causesOf, context, createCauses, defOf, make, rejects, type Tree, update } from "../../testing/causes.ts";
+import { collectCauses, context, createCauses, getDefinition, make, rejects, type Tree, update } from "../../testing/causes.ts";
 
 const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({ spec: { containers: [{ name: "c", image: "i", ...container }], ...spec } });
 const mounted = (mount: Tree): Tree =>
@@ -97,7 +97,7 @@ test("values that older servers accepted are tolerated on update, but not on cre
   const object = structuredClone(old);
   object.metadata.labels = { a: "b" };
   assert.deepEqual(
-    causesOf(() => beforeUpdate(defOf("Pod"), undefined, object, old, context)),
+    collectCauses(() => beforeUpdate(getDefinition("Pod"), undefined, object, old, context)),
     [],
   );
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeUpdate } from "../../../lifecycle.ts";
-import { causesOf, context, defOf, make } from "../../testing/causes.ts";
+import { collectCauses, context, getDefinition, make } from "../../testing/causes.ts";
 
 const running = { running: {} };
 const ended = (exitCode: number) => ({ terminated: { exitCode } });
@@ -22,11 +22,11 @@ for (const [what, spec, container, exitCode, causes] of CASES) {
         status: { containerStatuses: [{ name: "c", image: "i", imageID: "", ready: false, restartCount: 0, state }] },
       });
     assert.deepEqual(
-      causesOf(() => beforeUpdate(defOf("Pod"), "status", pod(running), pod(ended(exitCode)), context)),
+      collectCauses(() => beforeUpdate(getDefinition("Pod"), "status", pod(running), pod(ended(exitCode)), context)),
       causes,
     );
     assert.deepEqual(
-      causesOf(() => beforeUpdate(defOf("Pod"), "status", pod(ended(exitCode)), pod(ended(exitCode)), context)),
+      collectCauses(() => beforeUpdate(getDefinition("Pod"), "status", pod(ended(exitCode)), pod(ended(exitCode)), context)),
       [],
     );
   });

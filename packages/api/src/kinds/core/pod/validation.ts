@@ -4,7 +4,7 @@ import type { FieldErrors } from "../../../field-error.ts";
 import { internalDifference } from "../../../internal/form.ts";
 import { cloneJson, jsonEqual } from "../../../json-equal.ts";
 import { copyAsSent } from "../../../schema/as-sent.ts";
-import { structOf } from "../../../schema/schema.ts";
+import { getStruct } from "../../../schema/schema.ts";
 import { semanticEqual } from "../../../schema/semantic-equal.ts";
 import { dropUnset } from "../../../schema/unset.ts";
 import type { Int64 } from "../../../types.ts";
@@ -75,7 +75,7 @@ export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void
 /** Clients may send empty lists, which upstream's comparison treats as equal to missing ones. */
 function withoutEmpties(spec: PodSpec): PodSpec {
   const copy = cloneJson(spec);
-  dropUnset(structOf("core/v1.PodSpec"), copy as Record<string, unknown>);
+  dropUnset(getStruct("core/v1.PodSpec"), copy as Record<string, unknown>);
   return copy;
 }
 

@@ -1,6 +1,6 @@
 /** Checks that a Service's clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy are consistent (KEP-563). */
 
-import { familyOf, parseIp, zip } from "@flotilla/base";
+import { getIpFamily, parseIp, zip } from "@flotilla/base";
 import { FieldErrors, invalidError } from "../../../field-error.ts";
 import { ipErrors } from "../../../validation/ip.ts";
 import { repeatedIndexes } from "../../../validation/repeats.ts";
@@ -56,13 +56,13 @@ function validateEach(ips: readonly string[], errors: FieldErrors): boolean {
 }
 
 function validatePair(spec: ServiceSpec, ips: readonly string[], families: readonly string[], errors: FieldErrors): void {
-  const usedFamilies = new Set(ips.map(familyOf));
+  const usedFamilies = new Set(ips.map(getIpFamily));
   if (ips.length > 1 && usedFamilies.size < 2) {
     errors.invalid("spec.clusterIPs", ips, "may specify no more than one IP for each IP family");
   }
   if (isHeadless(spec)) return;
   zip(ips, families).forEach(([ip, family], index) => {
-    if (!FAMILIES.includes(family) || family === familyOf(ip)) return;
+    if (!FAMILIES.includes(family) || family === getIpFamily(ip)) return;
     errors.invalid(`spec.clusterIPs[${index}]`, ip, `expected an ${family} value as indicated by \`ipFamilies[${index}]\``);
   });
 }

@@ -9,7 +9,7 @@ const ONLY_LOAD_BALANCER = "may only be used when `type` is 'LoadBalancer'";
 const SOURCE_RANGES_ANNOTATION = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
 /** Returns the client CIDRs allowed to use a Service's load balancer, from the field or else the annotation. An empty list allows all. */
-export function sourceRangesOf({ metadata, spec }: Service): string[] {
+export function getSourceRanges({ metadata, spec }: Service): string[] {
   const annotation = metadata.annotations?.[SOURCE_RANGES_ANNOTATION]?.trim();
   const ranges = spec?.loadBalancerSourceRanges?.length ? spec.loadBalancerSourceRanges : (annotation || undefined)?.split(",");
   return (ranges ?? []).map((range) => range.trim());

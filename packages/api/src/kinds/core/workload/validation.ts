@@ -31,7 +31,7 @@ export function validateSelectorAndTemplate(kind: string, owner: string, spec: W
     return validateRestarts(owner, template, errors);
   }
   if (!selector || !isEmptySelector(selector)) requireMatch(selector, template, errors);
-  validateTemplateOf(owner, spec, errors);
+  validateWorkloadTemplate(owner, spec, errors);
 }
 
 /** The selector must match the template's labels. A missing selector matches nothing. */
@@ -41,7 +41,7 @@ export function requireMatch(selector: LabelSelector | undefined, template: PodT
 }
 
 /** Validates a template whose restartPolicy must be Always. */
-export function validateTemplateOf(owner: string, { template }: WorkloadSpec, errors: FieldErrors): void {
+export function validateWorkloadTemplate(owner: string, { template }: WorkloadSpec, errors: FieldErrors): void {
   validatePodTemplate(template, "spec.template", errors);
   validateRestarts(owner, template, errors);
 }

@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { checkOf } from "../../../authz/attributes.ts";
+import { buildCheckAttributes } from "../../../authz/attributes.ts";
 import { notFound } from "../../../request/errors.ts";
 import { type CacheReader, cachedObject } from "../../../storage/cached.ts";
 import type { NodeWrite } from "./write.ts";
@@ -39,7 +39,7 @@ function checkAudience({ attributes, authorizer, store, reject }: NodeWrite, pod
   const [audience = ""] = audiences;
   if (audiencesOf(store, attributes.namespace, pod).includes(audience)) return;
   const { user, namespace, name } = attributes;
-  const requested = checkOf(user, "request-serviceaccounts-token-audience", { resource: audience, namespace, name });
+  const requested = buildCheckAttributes(user, "request-serviceaccounts-token-audience", { resource: audience, namespace, name });
   if (authorizer.authorize(requested).allowed) return;
   const problem = `${user.name} is not authorized to request tokens for this audience`;
   reject(`audience ${JSON.stringify(audience)} not found in pod spec volume, ${problem}`);

@@ -50,7 +50,7 @@ export function tokenFixture() {
 }
 
 /** Returns a token with these claims, as the controller manager writes it into Secrets. */
-export function signed(claims: object): string {
+export function signToken(claims: object): string {
   const part = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
   const text = `${part({ alg: "ES256" })}.${part(claims)}`;
   return `${text}.${sign("sha256", Buffer.from(text), { key: privateKey, dsaEncoding: "ieee-p1363" }).toString("base64url")}`;

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate, beforeUpdate } from "../../../../lifecycle.ts";
-import { context, defOf, make, type Tree } from "../../../testing/causes.ts";
+import { context, getDefinition, make, type Tree } from "../../../testing/causes.ts";
 import { podTemplateWarnings } from "./index.ts";
 
-const created = (kind: string, body: Tree): string[] => beforeCreate(defOf(kind), make(kind, body), context);
+const created = (kind: string, body: Tree): string[] => beforeCreate(getDefinition(kind), make(kind, body), context);
 const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({ spec: { containers: [{ name: "c", image: "i", ...container }], ...spec } });
 
 const WARNED: [body: Tree, warnings: string[]][] = [
@@ -102,13 +102,13 @@ test("the templates of workloads are checked when they are new or their spec cha
   for (const kind of ["Deployment", "DaemonSet", "StatefulSet"]) {
     const old = make(kind, { spec: { selector: { matchLabels: { a: "b" } }, template } }) as any;
     const limits = 'spec.template.spec.containers[0].resources.limits[memory]: fractional byte value "1m" is invalid, must be an integer';
-    assert.ok(beforeCreate(defOf(kind), old, context).includes(limits), kind);
+    assert.ok(beforeCreate(getDefinition(kind), old, context).includes(limits), kind);
     const labelled = structuredClone(old);
     labelled.metadata.labels = { c: "d" };
-    assert.deepEqual(beforeUpdate(defOf(kind), undefined, labelled, old, context), []);
+    assert.deepEqual(beforeUpdate(getDefinition(kind), undefined, labelled, old, context), []);
     const changed = structuredClone(old);
     changed.spec.template.spec.containers[0].image = "j";
-    assert.ok(beforeUpdate(defOf(kind), undefined, changed, old, context).includes(limits), kind);
+    assert.ok(beforeUpdate(getDefinition(kind), undefined, changed, old, context).includes(limits), kind);
   }
 });
 
